@@ -1,4 +1,4 @@
-import { errorTail } from "../components/lib/util/run.ts";
+import { errorTail } from "../components/internal/util/run.ts";
 import { SetupError } from "../toolchain/step.ts";
 import { watchMemory } from "./memory.ts";
 

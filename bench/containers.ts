@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { subBlock } from "../components/lib/cidr.ts";
-import { errorTail, run } from "../components/lib/util/run.ts";
+import { subBlock } from "../components/internal/util/cidr.ts";
+import { errorTail, run } from "../components/internal/util/run.ts";
 import { type ImageOrigin, imageSource } from "../stacks/environment/images.ts";
 import { compose, presentCompose } from "../toolchain/compose.ts";
 import { runOrUndefined } from "../toolchain/run.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { quote } from "../components/lib/util/quote.ts";
+import { quote } from "../components/internal/util/quote.ts";
 import { which } from "../toolchain/run.ts";
 
 export interface Host {

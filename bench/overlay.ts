@@ -1,8 +1,8 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { run } from "../components/lib/util/run.ts";
-import { contentHash } from "../components/service-image/contentHash.ts";
+import { contentHash } from "../components/image/service/contentHash.ts";
+import { run } from "../components/internal/util/run.ts";
 import { type ImageOrigin, imageSource, type ServiceName } from "../stacks/environment/images.ts";
 import {
   type Environment,

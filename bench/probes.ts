@@ -1,4 +1,4 @@
-import { run } from "../components/lib/util/run.ts";
+import { run } from "../components/internal/util/run.ts";
 import { PRESETS } from "../stacks/settings/presets.ts";
 import { makeEnvironment } from "../test/support/environment/environment.ts";
 import { PROJECT } from "../toolchain/environment.ts";

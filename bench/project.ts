@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { run } from "../components/lib/util/run.ts";
+import { run } from "../components/internal/util/run.ts";
 
 /**
  * A benchmark's Pulumi project, which is run through the Pulumi CLI. The project's state and

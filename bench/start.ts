@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../components/lib/util/run.ts";
+import { run } from "../components/internal/util/run.ts";
 import { PACK } from "../test/support/clone.ts";
 import { canMakeWorld, makeWorld } from "../test/support/world.ts";
 import { cacheFolder } from "../toolchain/cache.ts";

@@ -1,6 +1,6 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import { assignments, readScript } from "../components/shell/scriptText.ts";
+import { assignments, readScript } from "../components/internal/shell/scriptText.ts";
 import { runOverSsh } from "../lab/hosts/overSsh.ts";
 import { type BenchmarkRun, type ComparedTool, compare, report } from "./compare.ts";
 import { makeNodes } from "./nodes.ts";

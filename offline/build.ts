@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorTail, run } from "../components/lib/util/run.ts";
+import { errorTail, run } from "../components/internal/util/run.ts";
 import { cacheFolder } from "../toolchain/cache.ts";
 import { which } from "../toolchain/run.ts";
 import { SetupError } from "../toolchain/step.ts";

@@ -1,6 +1,6 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type RunOptions, run } from "../components/lib/util/run.ts";
+import { type RunOptions, run } from "../components/internal/util/run.ts";
 import type { Edit } from "./edits.ts";
 
 /**

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { errorTail, run } from "../components/lib/util/run.ts";
+import { errorTail, run } from "../components/internal/util/run.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, say } from "./step.ts";
 
 /**
  * How long to wait for another apt process, such as a new machine's first unattended upgrade, to
- * release apt's locks. Hosts wait as long (components/host-script/apt.sh).
+ * release apt's locks. Hosts wait as long (components/host/library/apt.sh).
  */
 const LOCK_TIMEOUT_MIN = 10;
 

@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
-import { inspectObjects } from "../components/lib/util/inspectObjects.ts";
-import { errorTail, run } from "../components/lib/util/run.ts";
+import { inspectObjects } from "../components/internal/util/inspectObjects.ts";
+import { errorTail, run } from "../components/internal/util/run.ts";
 import { baseImage, type ImageOrigin } from "../stacks/environment/images.ts";
 import { chosenOrigin } from "./environment.ts";
 import { statusOf } from "./network.ts";

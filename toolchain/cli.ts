@@ -3,7 +3,7 @@ import { existsSync, linkSync, mkdirSync, mkdtempSync, renameSync, rmSync } from
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { satisfies } from "semver";
-import { errorTail, run } from "../components/lib/util/run.ts";
+import { errorTail, run } from "../components/internal/util/run.ts";
 import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import {

@@ -11,8 +11,8 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { quote } from "../components/lib/util/quote.ts";
-import { errorTail, run } from "../components/lib/util/run.ts";
+import { quote } from "../components/internal/util/quote.ts";
+import { errorTail, run } from "../components/internal/util/run.ts";
 import type { ImageOrigin } from "../stacks/environment/images.ts";
 import type { Cli } from "./cli.ts";
 import { SetupError } from "./step.ts";

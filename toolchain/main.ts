@@ -1,4 +1,4 @@
-import { runMain } from "../components/lib/util/runMain.ts";
+import { runMain } from "../components/internal/util/runMain.ts";
 import { packagesProblem } from "./packages.js";
 
 /** Runs a command of the checkout, whose npm packages may be outdated. */

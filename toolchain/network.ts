@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { errorTail, type RunOptions, run } from "../components/lib/util/run.ts";
+import { errorTail, type RunOptions, run } from "../components/internal/util/run.ts";
 import { runOrUndefined } from "./run.ts";
 import { SetupError } from "./step.ts";
 

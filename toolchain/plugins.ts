@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { errorTail, run } from "../components/lib/util/run.ts";
+import { errorTail, run } from "../components/internal/util/run.ts";
 import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";

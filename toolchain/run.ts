@@ -5,7 +5,7 @@ import { delimiter } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import search from "which";
-import { type RunOptions, run } from "../components/lib/util/run.ts";
+import { type RunOptions, run } from "../components/internal/util/run.ts";
 
 /**
  * Runs a command as {@link run} does, but returns undefined if the command fails or does not exist.

@@ -1,4 +1,4 @@
-import { UserError } from "../components/lib/util/userError.ts";
+import { UserError } from "../components/internal/util/userError.ts";
 
 /**
  * The result of checking for something that the set-up must provide, such as the Pulumi CLI. The

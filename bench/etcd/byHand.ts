@@ -1,4 +1,4 @@
-import { assignments, readScript } from "../../components/shell/scriptText.ts";
+import { assignments, readScript } from "../../components/internal/shell/scriptText.ts";
 import { runOverSsh } from "../../lab/hosts/overSsh.ts";
 
 /** A host that runs an etcd member in the benchmark. */

@@ -1,10 +1,10 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { BridgeNetwork } from "../../components/BridgeNetwork.ts";
-import { Container } from "../../components/Container.ts";
 import { ComposeProject } from "../../components/compose/ComposeProject.ts";
-import { EndpointRelease } from "../../components/endpoint-release/EndpointRelease.ts";
-import { labelList } from "../../components/lib/pulumi/labels.ts";
+import { Container } from "../../components/container/Container.ts";
+import { labelList } from "../../components/internal/pulumi/labels.ts";
+import { BridgeNetwork } from "../../components/network/BridgeNetwork.ts";
+import { EndpointRelease } from "../../components/overlay/EndpointRelease.ts";
 import { BENCH_LABEL, COMMAND } from "../sleeper.ts";
 
 const config = new pulumi.Config();

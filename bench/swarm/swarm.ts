@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { ImageCopy } from "../../components/image-copy/ImageCopy.ts";
-import { ServiceImage } from "../../components/ServiceImage.ts";
-import { SwarmCluster } from "../../components/swarm-cluster/SwarmCluster.ts";
-import { SwarmNetwork } from "../../components/swarm-network/SwarmNetwork.ts";
+import { ImageCopy } from "../../components/image/ImageCopy.ts";
+import { ServiceImage } from "../../components/image/ServiceImage.ts";
+import { SwarmCluster } from "../../components/swarm/SwarmCluster.ts";
+import { SwarmNetwork } from "../../components/swarm/SwarmNetwork.ts";
 import { type ImageOrigin, imageSource } from "../../stacks/environment/images.ts";
 import { inlineStack } from "../../test/support/stacks/inlineStack.ts";
 import type { Nodes } from "../nodes.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { quote } from "../../components/lib/util/quote.ts";
-import { run } from "../../components/lib/util/run.ts";
+import { quote } from "../../components/internal/util/quote.ts";
+import { run } from "../../components/internal/util/run.ts";
 import type { BareHosts } from "../../test/support/hosts/bareHosts.ts";
 import { makeTeam } from "../../test/support/hosts/colleague.ts";
 import {

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isPlain } from "../lib/pulumi/checked.ts";
-import { componentOptions } from "../lib/pulumi/childOptions.ts";
-import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
-import { logWarning } from "../lib/pulumi/log.ts";
-import { recordedState } from "../lib/pulumi/recorded.ts";
-import { asRefusal, declareChildrenAsync, possibleUrns } from "../lib/pulumi/sdk.ts";
-import { wholeNumberProblem } from "../lib/util/numbers.ts";
+import { isPlain } from "../internal/pulumi/checked.ts";
+import { componentOptions } from "../internal/pulumi/childOptions.ts";
+import { ensureCommandProvider } from "../internal/pulumi/commandProvider.ts";
+import { logWarning } from "../internal/pulumi/log.ts";
+import { recordedState } from "../internal/pulumi/recorded.ts";
+import { asRefusal, declareChildrenAsync, possibleUrns } from "../internal/pulumi/sdk.ts";
+import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import type { ComposeExpectation, ComposeProjectArgs } from "./args.ts";
 import { planAndConnect } from "./connect/connect.ts";
 import { identifyVmsEarly, withVms } from "./connect/replacedVms.ts";

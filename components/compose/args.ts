@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "../machines/host.ts";
-import type { RemoteEngine } from "../RemoteEngine.ts";
+import type { SshHost } from "../host/machines/host.ts";
+import type { RemoteEngine } from "../host/RemoteEngine.ts";
 import type { ComposeHostPaths } from "./plan/types.ts";
 import type { ComposeSource } from "./read/readProject.ts";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isUnknown, unknown, valueWithUnknowns } from "../lib/pulumi/sdk.ts";
+import { isUnknown, unknown, valueWithUnknowns } from "../internal/pulumi/sdk.ts";
 import { argumentProblem } from "./argumentProblem.ts";
 import { type ComponentsByUrn, SCHEMA_TYPE_CONVERTERS } from "./refine.ts";
 import { isComponent, type NamedType, nameOf, type Property, typeOf } from "./schema.ts";

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Host, SshHost } from "../host-script/HostScript.ts";
-import { packagedImage } from "../packagedImage.ts";
-import { PracticeNode } from "../practice-node/PracticeNode.ts";
+import type { Host, SshHost } from "../host/HostScript.ts";
+import { packagedImage } from "../image/packagedImage.ts";
+import { PracticeNode } from "../practice/PracticeNode.ts";
 import { argumentProblem } from "./argumentProblem.ts";
 
 /** The components that this provider has created, by URN. */

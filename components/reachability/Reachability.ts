@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { checked } from "../lib/pulumi/checked.ts";
-import { childOptions, componentOptions } from "../lib/pulumi/childOptions.ts";
-import { ensureCommandProvider } from "../lib/pulumi/commandProvider.ts";
-import { declareChildrenAsync, valueIfKnown } from "../lib/pulumi/sdk.ts";
-import { portProblem } from "../lib/util/numbers.ts";
-import { packagedImage } from "../packagedImage.ts";
-import { ServiceImage } from "../ServiceImage.ts";
+import { packagedImage } from "../image/packagedImage.ts";
+import { ServiceImage } from "../image/ServiceImage.ts";
+import { checked } from "../internal/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { ensureCommandProvider } from "../internal/pulumi/commandProvider.ts";
+import { declareChildrenAsync, valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { portProblem } from "../internal/util/numbers.ts";
 import { type Inputs, judge, planProbe } from "./plan.ts";
 import { declareProbe } from "./probeStep.ts";
 

@@ -1,6 +1,6 @@
-import { stripControlCharacters } from "../lib/util/controlCharacters.ts";
-import { quote } from "../lib/util/quote.ts";
-import { readScriptWithoutComments } from "../shell/scriptText.ts";
+import { readScriptWithoutComments } from "../internal/shell/scriptText.ts";
+import { stripControlCharacters } from "../internal/util/controlCharacters.ts";
+import { quote } from "../internal/util/quote.ts";
 
 // The TCP probe that the component `Reachability` and the checks of labs share. This file does not
 // import Pulumi.

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { engineOf } from "../engine-access/engine.ts";
-import { sshDestinationsOf } from "../engine-access/engineShell.ts";
-import { reportDrift, reportUnknown } from "../lib/pulumi/probing.ts";
-import { connection, refusal } from "../lib/pulumi/sdk.ts";
-import { digest } from "../lib/util/digest.ts";
-import { quote } from "../lib/util/quote.ts";
-import { LOCAL_PREAMBLE } from "../shell/scriptText.ts";
+import { engineOf } from "../host/engine/engine.ts";
+import { sshDestinationsOf } from "../host/engine/engineShell.ts";
+import { reportDrift, reportUnknown } from "../internal/pulumi/probing.ts";
+import { connection, refusal } from "../internal/pulumi/sdk.ts";
+import { LOCAL_PREAMBLE } from "../internal/shell/scriptText.ts";
+import { digest } from "../internal/util/digest.ts";
+import { quote } from "../internal/util/quote.ts";
 import { connectCommand, inNetworkOf, ProbeFailure } from "./connect.ts";
 import {
   type ExpectedReachability,

@@ -1,11 +1,11 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { commandOptions } from "../lib/pulumi/commandProvider.ts";
-import { gated } from "../lib/pulumi/gated.ts";
-import { IDLE, runCountOf } from "../lib/pulumi/onDemand.ts";
-import { type RecordedResource, recordedChild } from "../lib/pulumi/recorded.ts";
-import { possibleUrns, unknown } from "../lib/pulumi/sdk.ts";
-import type { EngineShell } from "../shell/providerShell.ts";
+import { commandOptions } from "../internal/pulumi/commandProvider.ts";
+import { gated } from "../internal/pulumi/gated.ts";
+import { IDLE, runCountOf } from "../internal/pulumi/onDemand.ts";
+import { type RecordedResource, recordedChild } from "../internal/pulumi/recorded.ts";
+import { possibleUrns, unknown } from "../internal/pulumi/sdk.ts";
+import type { EngineShell } from "../internal/shell/providerShell.ts";
 
 // A probe step is a command resource that only sends packets, and prints what has become of them.
 // The program judges that output.

@@ -1,5 +1,5 @@
-import type { EngineReader } from "../lib/util/engineReader.ts";
-import type { InspectedContainer } from "../lib/util/inspected.ts";
+import type { EngineReader } from "../internal/util/engineReader.ts";
+import type { InspectedContainer } from "../internal/util/inspected.ts";
 import { type ContainerEndpoint, networksToTry, type ReachabilityQuestion } from "./expectation.ts";
 
 /**

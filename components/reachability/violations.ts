@@ -1,4 +1,4 @@
-import { quoteIfNeeded } from "../lib/util/quote.ts";
+import { quoteIfNeeded } from "../internal/util/quote.ts";
 import { type Endpoint, type Outcome, outcomeIn } from "./connect.ts";
 import {
   type ContainerEndpoint,

@@ -1,6 +1,6 @@
 import { getStack } from "@pulumi/pulumi";
 import { BridgeNetwork, PracticeNode, type SshHost, SshKey } from "../../components/index.ts";
-import { hostAddress } from "../../components/lib/cidr.ts";
+import { hostAddress } from "../../components/internal/util/cidr.ts";
 import { labImage } from "./images.ts";
 
 interface ExampleHost {

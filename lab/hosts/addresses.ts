@@ -1,5 +1,5 @@
-import { isInside } from "../../components/lib/cidr.ts";
-import { PRIVATE } from "../../components/lib/util/ranges.ts";
+import { isInside } from "../../components/internal/util/cidr.ts";
+import { PRIVATE } from "../../components/internal/util/ranges.ts";
 
 /**
  * Returns the private range (RFC 1918) that contains an address, or undefined if the address is not

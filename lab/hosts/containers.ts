@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import * as z from "zod";
-import { COMPOSE_SERVICE } from "../../components/lib/util/dockerNames.ts";
+import { COMPOSE_SERVICE } from "../../components/internal/util/dockerNames.ts";
 import { filterByLabels } from "./labels.ts";
 import { readJson } from "./readJson.ts";
 

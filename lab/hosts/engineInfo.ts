@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type FactScript, type Facts, shellScript } from "../../components/shell/facts.ts";
+import { type FactScript, type Facts, shellScript } from "../../components/internal/shell/facts.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
@@ -87,7 +87,7 @@ export interface ClusterStore {
 }
 
 const SHOWN_STORE: FactScript = {
-  script: new URL("../../components/host-script/shown.sh", import.meta.url),
+  script: new URL("../../components/host/library/shown.sh", import.meta.url),
   call: "print_cluster_store",
 };
 

@@ -6,10 +6,10 @@
 #   - the other engines discovered through gossip, if the engine has a cluster store
 # The script changes nothing on the host and requires no variables.
 
-# shellcheck source=components/cluster-store-engine/strays.sh
-. ../../components/cluster-store-engine/strays.sh
-# shellcheck source=components/host-script/gossip.sh
-. ../../components/host-script/gossip.sh
+# shellcheck source=components/overlay/engine/strays.sh
+. ../../components/overlay/engine/strays.sh
+# shellcheck source=components/host/library/gossip.sh
+. ../../components/host/library/gossip.sh
 
 settings() {
   pid=$(cat /var/run/docker.pid 2>/dev/null)

@@ -1,7 +1,7 @@
 import * as z from "zod";
-import type { Advice } from "../../components/lib/util/finding.ts";
-import { chainedWithAnd, sh } from "../../components/lib/util/shell.ts";
-import type { FactScript, Facts } from "../../components/shell/facts.ts";
+import type { FactScript, Facts } from "../../components/internal/shell/facts.ts";
+import type { Advice } from "../../components/internal/util/finding.ts";
+import { chainedWithAnd, sh } from "../../components/internal/util/shell.ts";
 import { factsOn } from "./facts.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";

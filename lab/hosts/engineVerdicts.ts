@@ -1,7 +1,7 @@
-import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
-import { type Finding, problem } from "../../components/lib/util/finding.ts";
-import { sh } from "../../components/lib/util/shell.ts";
-import type { Facts } from "../../components/shell/facts.ts";
+import type { Facts } from "../../components/internal/shell/facts.ts";
+import type { EngineSetting } from "../../components/internal/util/dockerNames.ts";
+import { type Finding, problem } from "../../components/internal/util/finding.ts";
+import { sh } from "../../components/internal/util/shell.ts";
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, nonDockerEngineName } from "./engineInfo.ts";
 import {

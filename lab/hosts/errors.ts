@@ -1,3 +1,3 @@
-import { UserError } from "../../components/lib/util/userError.ts";
+import { UserError } from "../../components/internal/util/userError.ts";
 
 export class LabError extends UserError {}

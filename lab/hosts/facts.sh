@@ -5,12 +5,12 @@
 #   MODULES   the kernel modules that `system` reports on, separated by spaces
 #   SLOWNESS  the factor by which timeouts are multiplied (default: 1)
 
-# shellcheck source=components/host-script/prelude.sh
-. ../../components/host-script/prelude.sh
-# shellcheck source=components/host-script/kernelModule.sh
-. ../../components/host-script/kernelModule.sh
-# shellcheck source=components/host-script/shown.sh
-. ../../components/host-script/shown.sh
+# shellcheck source=components/host/library/prelude.sh
+. ../../components/host/library/prelude.sh
+# shellcheck source=components/host/library/kernelModule.sh
+. ../../components/host/library/kernelModule.sh
+# shellcheck source=components/host/library/shown.sh
+. ../../components/host/library/shown.sh
 
 # Template for `docker version`. The first component in the output is the engine itself, and that
 # component's name shows whether the engine is Docker or another product.

@@ -3,7 +3,7 @@ import {
   type Facts,
   readFacts,
   shellScript,
-} from "../../components/shell/facts.ts";
+} from "../../components/internal/shell/facts.ts";
 import type { HostSession } from "./session.ts";
 
 /**

@@ -4,11 +4,11 @@ import {
   type Facts,
   readFacts,
   shellScript,
-} from "../../components/shell/facts.ts";
+} from "../../components/internal/shell/facts.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
 import type { HostSession } from "./session.ts";
 
-/** The VM states that the function `machine_state` in components/practice-vm/health.sh prints. */
+/** The VM states that the function `machine_state` in components/practice/vm/health.sh prints. */
 const State = z.enum(["running", "stopped", "unsupervised", "disconnected", "damaged"]);
 
 export interface Machine {

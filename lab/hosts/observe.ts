@@ -1,5 +1,5 @@
-import { FIREWALL_FACTS, readFirewall } from "../../components/firewall/read.ts";
-import type { Firewall } from "../../components/firewall/rules.ts";
+import { FIREWALL_FACTS, readFirewall } from "../../components/host/firewall/read.ts";
+import type { Firewall } from "../../components/host/firewall/rules.ts";
 import type { Container } from "./containers.ts";
 import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, namespacesOn } from "./interfaces.ts";

@@ -1,5 +1,4 @@
 import { resolve } from "node:path";
-import { type CommandFailure, run, TimeoutError } from "../../components/lib/util/run.ts";
 import {
   type HostShell,
   type Limits,
@@ -8,12 +7,13 @@ import {
   SSH_FAILED,
   sshShell,
   textOf,
-} from "../../components/shell/hostShell.ts";
+} from "../../components/internal/shell/hostShell.ts";
 import {
   SSH_CONTROL_PERSIST_SEC,
   type SshTarget,
   sshOptions,
-} from "../../components/shell/sshOptions.ts";
+} from "../../components/internal/shell/sshOptions.ts";
+import { type CommandFailure, run, TimeoutError } from "../../components/internal/util/run.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";

@@ -1,14 +1,14 @@
 import { randomBytes } from "node:crypto";
-import { stripControlCharacters } from "../../components/lib/util/controlCharacters.ts";
-import { errorTail } from "../../components/lib/util/run.ts";
 import {
   type HostShell,
   runScript,
   scriptOf,
   sshShell,
   textOf,
-} from "../../components/shell/hostShell.ts";
-import { isUser } from "../../components/shell/sshOptions.ts";
+} from "../../components/internal/shell/hostShell.ts";
+import { isUser } from "../../components/internal/shell/sshOptions.ts";
+import { stripControlCharacters } from "../../components/internal/util/controlCharacters.ts";
+import { errorTail } from "../../components/internal/util/run.ts";
 import { LabError } from "./errors.ts";
 import type { HostSession } from "./session.ts";
 import { openSession, type Runner } from "./sessions.ts";

@@ -1,5 +1,5 @@
-import type { Advice } from "../../components/lib/util/finding.ts";
-import { sh } from "../../components/lib/util/shell.ts";
+import type { Advice } from "../../components/internal/util/finding.ts";
+import { sh } from "../../components/internal/util/shell.ts";
 
 /** Returns the fix for a path on a read-only file system. mount takes only the mount point. */
 export const remountAdvice = (path: string): Advice => ({

@@ -1,6 +1,6 @@
-import { EngineReader } from "../../components/lib/util/engineReader.ts";
-import type { InspectedContainer } from "../../components/lib/util/inspected.ts";
-import { errorTail } from "../../components/lib/util/run.ts";
+import { EngineReader } from "../../components/internal/util/engineReader.ts";
+import type { InspectedContainer } from "../../components/internal/util/inspected.ts";
+import { errorTail } from "../../components/internal/util/run.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 

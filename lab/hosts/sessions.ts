@@ -1,6 +1,6 @@
-import { isInside, withoutPrefix } from "../../components/lib/cidr.ts";
-import { inspectObjects, type ObjectKind } from "../../components/lib/util/inspectObjects.ts";
-import { errorTail, run } from "../../components/lib/util/run.ts";
+import { isInside, withoutPrefix } from "../../components/internal/util/cidr.ts";
+import { inspectObjects, type ObjectKind } from "../../components/internal/util/inspectObjects.ts";
+import { errorTail, run } from "../../components/internal/util/run.ts";
 import { containersByName, readContainers, SERVICE_LABEL } from "./containers.ts";
 import { parseInterfaces } from "./interfaces.ts";
 import { type Network, readNetworks } from "./networks.ts";

@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
-import { inspectObjects } from "../../components/lib/util/inspectObjects.ts";
-import { errorTail } from "../../components/lib/util/run.ts";
+import { failureTolerance } from "../../components/etcd/args/settings.ts";
+import { inspectObjects } from "../../components/internal/util/inspectObjects.ts";
+import { errorTail } from "../../components/internal/util/run.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession, HostSessions } from "./session.ts";

@@ -6,10 +6,10 @@
 #               available to test KVM with
 #   vm.disk     the free space for VM disks, in KiB
 # The script changes nothing on the host and takes no variables.
-# shellcheck source=components/practice-vm/machines.sh
-. ../../components/practice-vm/machines.sh
-# shellcheck source=components/practice-vm/kvm.sh
-. ../../components/practice-vm/kvm.sh
+# shellcheck source=components/practice/vm/machines.sh
+. ../../components/practice/vm/machines.sh
+# shellcheck source=components/practice/vm/kvm.sh
+. ../../components/practice/vm/kvm.sh
 
 kvm() {
   if [ ! -w /dev/kvm ]; then

@@ -1,8 +1,8 @@
 import { type ProjectRecord, parseRecord } from "../../components/compose/plan/record.ts";
 import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
-import { MACHINE_LABEL, parseMachineId } from "../../components/lib/util/identity.ts";
-import { nameIn, typeIn } from "../../components/lib/util/urn.ts";
-import { DOCKER_PROVIDER } from "../../components/machines/recorded.ts";
+import { DOCKER_PROVIDER } from "../../components/host/machines/recorded.ts";
+import { MACHINE_LABEL, parseMachineId } from "../../components/internal/util/identity.ts";
+import { nameIn, typeIn } from "../../components/internal/util/urn.ts";
 import { asSecret, hasSecret, revealed } from "./secrets.ts";
 import { labelsOf, type StateResource } from "./state.ts";
 

@@ -3,8 +3,8 @@
 #
 # Variable:
 #   NODE  the node's id
-# shellcheck source=components/swarm-cluster/await.sh
-. ../../components/swarm-cluster/await.sh
+# shellcheck source=components/swarm/cluster/await.sh
+. ../../components/swarm/cluster/await.sh
 
 remove_node() {
   local listed_id

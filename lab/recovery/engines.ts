@@ -1,16 +1,19 @@
-import type { Finding } from "../../components/lib/util/finding.ts";
-import type { InspectedContainer, InspectedNetwork } from "../../components/lib/util/inspected.ts";
-import { inspectObjects } from "../../components/lib/util/inspectObjects.ts";
-import { errorTail } from "../../components/lib/util/run.ts";
-import { onMachine } from "../../components/machines/knock.ts";
-import { machineOf, nameOfMachine, resourcesOn } from "../../components/machines/recorded.ts";
+import { onMachine } from "../../components/host/machines/knock.ts";
+import { machineOf, nameOfMachine, resourcesOn } from "../../components/host/machines/recorded.ts";
 import {
   type HostShell,
   LOCAL_SHELL,
   runCommand,
   type ScriptShell,
-} from "../../components/shell/hostShell.ts";
-import { providerShell, type Settings } from "../../components/shell/providerShell.ts";
+} from "../../components/internal/shell/hostShell.ts";
+import { providerShell, type Settings } from "../../components/internal/shell/providerShell.ts";
+import type { Finding } from "../../components/internal/util/finding.ts";
+import type {
+  InspectedContainer,
+  InspectedNetwork,
+} from "../../components/internal/util/inspected.ts";
+import { inspectObjects } from "../../components/internal/util/inspectObjects.ts";
+import { errorTail } from "../../components/internal/util/run.ts";
 import { LabError } from "../hosts/errors.ts";
 import { logIn, parseDestination } from "../hosts/ownSsh.ts";
 import { removeContainer, STOP_MS } from "./removeContainer.ts";

@@ -1,11 +1,11 @@
-import { nameIn, typeIn } from "../../components/lib/util/urn.ts";
-import { membersListedBy } from "../../components/machines/clusters.ts";
+import { membersListedBy } from "../../components/host/machines/clusters.ts";
 import {
   endpointOf,
   isSameMachine,
   type Machine,
   machineOf,
-} from "../../components/machines/recorded.ts";
+} from "../../components/host/machines/recorded.ts";
+import { nameIn, typeIn } from "../../components/internal/util/urn.ts";
 import { withoutLostServices } from "./composeRecord.ts";
 import { inPlain, referenceTo, type StateResource, without } from "./state.ts";
 

@@ -1,11 +1,11 @@
 import { mayHoldData } from "../../components/compose/plan/stores.ts";
-import type { Mounts } from "../../components/container/mounts.ts";
-import type { Finding } from "../../components/lib/util/finding.ts";
-import { abridged, counted } from "../../components/lib/util/lists.ts";
-import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
-import { nameIn } from "../../components/lib/util/urn.ts";
-import { etcdMemberOf, membersListedBy } from "../../components/machines/clusters.ts";
-import { variablesOf } from "../../components/machines/recorded.ts";
+import type { Mounts } from "../../components/container/args/mounts.ts";
+import { etcdMemberOf, membersListedBy } from "../../components/host/machines/clusters.ts";
+import { variablesOf } from "../../components/host/machines/recorded.ts";
+import type { Finding } from "../../components/internal/util/finding.ts";
+import { abridged, counted } from "../../components/internal/util/lists.ts";
+import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import { LabError } from "../hosts/errors.ts";
 import type { LostHost } from "./lostHosts.ts";
 import { CONTAINER, type StateResource } from "./state.ts";

@@ -1,5 +1,5 @@
-import { type AskMachine, knock } from "../../components/machines/knock.ts";
-import { isSameMachine, type Machine } from "../../components/machines/recorded.ts";
+import { type AskMachine, knock } from "../../components/host/machines/knock.ts";
+import { isSameMachine, type Machine } from "../../components/host/machines/recorded.ts";
 import { LabError } from "../hosts/errors.ts";
 import { machinesIn, missingMachines } from "./missingMachines.ts";
 import type { StateResource } from "./state.ts";

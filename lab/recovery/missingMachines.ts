@@ -1,6 +1,5 @@
-import { MACHINE_LABEL, parseMachineId } from "../../components/lib/util/identity.ts";
-import { etcdMemberOf } from "../../components/machines/clusters.ts";
-import { isAway, knock, type Response, usesSudo } from "../../components/machines/knock.ts";
+import { etcdMemberOf } from "../../components/host/machines/clusters.ts";
+import { isAway, knock, type Response, usesSudo } from "../../components/host/machines/knock.ts";
 import {
   endpointOf,
   isSameMachine,
@@ -8,8 +7,9 @@ import {
   machineOf,
   nameOfMachine,
   resourcesOn,
-} from "../../components/machines/recorded.ts";
-import { isSuperseded } from "../../components/machines/serials.ts";
+} from "../../components/host/machines/recorded.ts";
+import { isSuperseded } from "../../components/host/machines/serials.ts";
+import { MACHINE_LABEL, parseMachineId } from "../../components/internal/util/identity.ts";
 import { LabError } from "../hosts/errors.ts";
 import { recordedNodeOf } from "./recordedSwarms.ts";
 import { labelsOf, referenceTo, type StateResource } from "./state.ts";

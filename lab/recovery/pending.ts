@@ -1,5 +1,5 @@
-import { type Finding, warning } from "../../components/lib/util/finding.ts";
-import { nameIn } from "../../components/lib/util/urn.ts";
+import { type Finding, warning } from "../../components/internal/util/finding.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type EngineObjects,

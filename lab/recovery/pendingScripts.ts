@@ -1,18 +1,18 @@
 import { randomBytes } from "node:crypto";
 import {
-  keepsReceipt,
-  runRecordedVerb,
-  unrecordedOutputOf,
-} from "../../components/host-script/receipt.ts";
-import type { Finding } from "../../components/lib/util/finding.ts";
-import { errorTail } from "../../components/lib/util/run.ts";
-import { nameIn } from "../../components/lib/util/urn.ts";
-import {
   isSameMachine,
   type Machine,
   machineOf,
   variablesOf,
-} from "../../components/machines/recorded.ts";
+} from "../../components/host/machines/recorded.ts";
+import {
+  keepsReceipt,
+  runRecordedVerb,
+  unrecordedOutputOf,
+} from "../../components/host/script/receipt.ts";
+import type { Finding } from "../../components/internal/util/finding.ts";
+import { errorTail } from "../../components/internal/util/run.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import { LabError } from "../hosts/errors.ts";
 import { asSecret, hasSecret, revealed } from "./secrets.ts";
 import {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Finding } from "../../components/lib/util/finding.ts";
-import { askingMachines } from "../../components/machines/knock.ts";
+import { askingMachines } from "../../components/host/machines/knock.ts";
+import type { Finding } from "../../components/internal/util/finding.ts";
 import { copyStep } from "./copy.ts";
 import { orphanStepsIn, staleLockStep, unprovenLockStep } from "./deadRun.ts";
 import { forgetMachines, resourcesToForget } from "./forget.ts";

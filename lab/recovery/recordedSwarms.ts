@@ -1,6 +1,6 @@
-import { nameIn } from "../../components/lib/util/urn.ts";
-import { isScriptOf, stepNameOf, swarmNodeIdOf } from "../../components/machines/clusters.ts";
-import { type Machine, machineOf, variablesOf } from "../../components/machines/recorded.ts";
+import { isScriptOf, stepNameOf, swarmNodeIdOf } from "../../components/host/machines/clusters.ts";
+import { type Machine, machineOf, variablesOf } from "../../components/host/machines/recorded.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import type { StateResource } from "./state.ts";
 
 // Reads swarms from the scripts of their nodes. The list of roles is on the first manager, and is

@@ -3,7 +3,7 @@ import {
   errorTail,
   type RunOptions,
   run,
-} from "../../components/lib/util/run.ts";
+} from "../../components/internal/util/run.ts";
 import { LabError } from "../hosts/errors.ts";
 import { type Lock, locksInError } from "./locks.ts";
 import type { ExportedState, StateResource } from "./state.ts";

@@ -1,8 +1,8 @@
-import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
-import { type Finding, warning } from "../../components/lib/util/finding.ts";
-import { sh } from "../../components/lib/util/shell.ts";
-import type { AskMachine } from "../../components/machines/knock.ts";
-import { lockedManagerAdvice, type Standing } from "../../components/machines/standing.ts";
+import { failureTolerance } from "../../components/etcd/args/settings.ts";
+import type { AskMachine } from "../../components/host/machines/knock.ts";
+import { lockedManagerAdvice, type Standing } from "../../components/host/machines/standing.ts";
+import { type Finding, warning } from "../../components/internal/util/finding.ts";
+import { sh } from "../../components/internal/util/shell.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type RecordedNode,

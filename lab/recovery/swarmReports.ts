@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
-import { failureTolerance } from "../../components/etcd-cluster/settings.ts";
-import type { AskMachine } from "../../components/machines/knock.ts";
-import type { Machine } from "../../components/machines/recorded.ts";
-import { parseStanding, STANDING, type Standing } from "../../components/machines/standing.ts";
-import { readFacts } from "../../components/shell/facts.ts";
+import { failureTolerance } from "../../components/etcd/args/settings.ts";
+import type { AskMachine } from "../../components/host/machines/knock.ts";
+import type { Machine } from "../../components/host/machines/recorded.ts";
+import { parseStanding, STANDING, type Standing } from "../../components/host/machines/standing.ts";
+import { readFacts } from "../../components/internal/shell/facts.ts";
 import type { RecordedNode } from "./recordedSwarms.ts";
 
 /** A manager needs up to 17 s to miss a node, and as long to elect a new leader. */

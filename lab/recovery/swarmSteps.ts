@@ -1,13 +1,13 @@
-import type { Finding } from "../../components/lib/util/finding.ts";
-import { onMachine } from "../../components/machines/knock.ts";
-import { type FactScript, readFacts, shellScript } from "../../components/shell/facts.ts";
-import { runScript, textOf } from "../../components/shell/hostShell.ts";
+import { onMachine } from "../../components/host/machines/knock.ts";
+import { type FactScript, readFacts, shellScript } from "../../components/internal/shell/facts.ts";
+import { runScript, textOf } from "../../components/internal/shell/hostShell.ts";
+import type { Finding } from "../../components/internal/util/finding.ts";
 import type { RecordedNode } from "./recordedSwarms.ts";
 import { STOP_MS } from "./removeContainer.ts";
 import { step } from "./step.ts";
 import type { SurvivingNode } from "./swarmReports.ts";
 
-const ALONE = new URL("../../components/swarm-cluster/alone.sh", import.meta.url);
+const ALONE = new URL("../../components/swarm/cluster/alone.sh", import.meta.url);
 const DEAD_NODE = new URL("deadNode.sh", import.meta.url);
 
 function runOn({ machine }: SurvivingNode, { call, ...script }: FactScript): Promise<string> {

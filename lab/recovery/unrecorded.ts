@@ -1,9 +1,9 @@
-import { isAnonymous } from "../../components/container/mounts.ts";
-import { COMPOSE_PROJECT } from "../../components/lib/util/dockerNames.ts";
-import type { Finding } from "../../components/lib/util/finding.ts";
-import { CREATOR_LABEL } from "../../components/lib/util/identity.ts";
-import type { InspectedContainer } from "../../components/lib/util/inspected.ts";
-import { type Shell, sh } from "../../components/lib/util/shell.ts";
+import { isAnonymous } from "../../components/container/args/mounts.ts";
+import { COMPOSE_PROJECT } from "../../components/internal/util/dockerNames.ts";
+import type { Finding } from "../../components/internal/util/finding.ts";
+import { CREATOR_LABEL } from "../../components/internal/util/identity.ts";
+import type { InspectedContainer } from "../../components/internal/util/inspected.ts";
+import { type Shell, sh } from "../../components/internal/util/shell.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type EngineAccess,

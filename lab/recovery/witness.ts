@@ -1,16 +1,15 @@
-import { PORTS } from "../../components/lib/util/ports.ts";
 import {
   etcdMemberOf,
   membersListedBy,
   swarmNodeIdOf,
-} from "../../components/machines/clusters.ts";
-import type { AskMachine } from "../../components/machines/knock.ts";
+} from "../../components/host/machines/clusters.ts";
+import type { AskMachine } from "../../components/host/machines/knock.ts";
 import {
   type Endpoint,
   type Reach,
   reachIn,
   reachScript,
-} from "../../components/machines/reach.ts";
+} from "../../components/host/machines/reach.ts";
 import {
   DOCKER_PROVIDER,
   endpointOf,
@@ -18,9 +17,10 @@ import {
   nameOfMachine,
   resourcesOn,
   variablesOf,
-} from "../../components/machines/recorded.ts";
-import { expectedTraces, showsTrace, TRACES } from "../../components/machines/traces.ts";
-import { LOOPBACK } from "../../components/ssh-session/response.ts";
+} from "../../components/host/machines/recorded.ts";
+import { expectedTraces, showsTrace, TRACES } from "../../components/host/machines/traces.ts";
+import { LOOPBACK } from "../../components/internal/ssh/response.ts";
+import { PORTS } from "../../components/internal/util/ports.ts";
 import type { MissingMachine } from "./missingMachines.ts";
 import { referenceTo, type StateResource } from "./state.ts";
 

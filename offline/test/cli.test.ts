@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorTail, run } from "../../components/lib/util/run.ts";
+import { errorTail, run } from "../../components/internal/util/run.ts";
 import { scratchFolder } from "../../test/support/workshop.ts";
 import { build, goProgramNamed } from "../build.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { local, remote, types } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { EngineEvent, PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { type SshServer, startSshServer } from "../../test/support/hosts/sshServer.ts";
 import { uniqueName } from "../../test/support/workshop.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { uniqueName } from "../../test/support/workshop.ts";
 import { engineHost } from "../../toolchain/engine.ts";
 import { runOrUndefined } from "../../toolchain/run.ts";

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import type { Stack } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { plainStack } from "../../test/support/stacks/inlineStack.ts";
 import { presentCli } from "../../toolchain/cli.ts";
 import { pulumiHome } from "../../toolchain/plugins.ts";

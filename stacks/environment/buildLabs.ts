@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { markProgramAsLab } from "../../components/lib/pulumi/commandLines.ts";
-import { logWarning } from "../../components/lib/pulumi/log.ts";
+import { markProgramAsLab } from "../../components/internal/pulumi/commandLines.ts";
+import { logWarning } from "../../components/internal/pulumi/log.ts";
 import type { Check } from "../checks/kinds.ts";
 import { placeCheckOnHost } from "../checks/onHost.ts";
 import { checksOf, type LabOutputs } from "../checks/schema.ts";

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/BridgeNetwork.ts";
-import { Container, type ContainerArgs } from "../../components/Container.ts";
 import type { ComposeProjectArgs } from "../../components/compose/args.ts";
-import { LAB_CONTAINER_DEFAULTS } from "../../components/container/labDefaults.ts";
-import type { NetworkPlace } from "../../components/container/parts.ts";
-import { watchDeclarations } from "../../components/lib/pulumi/abandoned.ts";
-import { isEngineNetwork } from "../../components/lib/util/dockerNames.ts";
-import { objectName, ownerLabels } from "../../components/lib/util/identity.ts";
-import { RemoteEngine } from "../../components/RemoteEngine.ts";
+import { LAB_CONTAINER_DEFAULTS } from "../../components/container/args/labDefaults.ts";
+import type { NetworkPlace } from "../../components/container/args/parts.ts";
+import { Container, type ContainerArgs } from "../../components/container/Container.ts";
+import { RemoteEngine } from "../../components/host/RemoteEngine.ts";
+import { watchDeclarations } from "../../components/internal/pulumi/abandoned.ts";
+import { isEngineNetwork } from "../../components/internal/util/dockerNames.ts";
+import { objectName, ownerLabels } from "../../components/internal/util/identity.ts";
+import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/network/BridgeNetwork.ts";
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import {

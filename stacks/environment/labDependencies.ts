@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Host, SshHost } from "../../components/host-script/HostScript.ts";
-import type { Identity } from "../../components/lib/util/identity.ts";
-import type { RemoteEngine } from "../../components/RemoteEngine.ts";
+import type { Host, SshHost } from "../../components/host/HostScript.ts";
+import type { RemoteEngine } from "../../components/host/RemoteEngine.ts";
+import type { Identity } from "../../components/internal/util/identity.ts";
 import type { HostName } from "../topology/parts.ts";
 import type { ServiceName } from "./images.ts";
 

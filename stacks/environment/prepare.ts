@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { AddressReservation } from "../../components/address-reservation/AddressReservation.ts";
-import { DockerEngine } from "../../components/docker-engine/DockerEngine.ts";
-import type { Host } from "../../components/host-script/HostScript.ts";
-import { ownerOf } from "../../components/lib/util/identity.ts";
+import { DockerEngine } from "../../components/host/DockerEngine.ts";
+import type { Host } from "../../components/host/HostScript.ts";
+import { ownerOf } from "../../components/internal/util/identity.ts";
+import { AddressReservation } from "../../components/network/AddressReservation.ts";
 import { hostEngine, peersOf } from "../settings/hostNeeds.ts";
 import { publishAddressOn, usesWorkstation } from "../settings/placement.ts";
 import { reservationsOn } from "../settings/reservations.ts";

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { logInfo } from "../../components/lib/pulumi/log.ts";
-import { recordedState } from "../../components/lib/pulumi/recorded.ts";
-import { connection, type StoredResource } from "../../components/lib/pulumi/sdk.ts";
+import { logInfo } from "../../components/internal/pulumi/log.ts";
+import { recordedState } from "../../components/internal/pulumi/recorded.ts";
+import { connection, type StoredResource } from "../../components/internal/pulumi/sdk.ts";
 import { lastOutputs, stackOutputs } from "../settings/lastOutputs.ts";
 import { cliHidesOutputs, wantsSummary } from "../settings/readConfig.ts";
 import { differsFromRecorded, overviewOf } from "../topology/overview.ts";

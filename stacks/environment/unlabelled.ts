@@ -1,4 +1,8 @@
-import { type Identity, interfaceName, objectName } from "../../components/lib/util/identity.ts";
+import {
+  type Identity,
+  interfaceName,
+  objectName,
+} from "../../components/internal/util/identity.ts";
 import { describedLab, LAB_NAMES } from "../labs/index.ts";
 
 // Names of the lab objects that cannot carry Docker labels, such as network namespaces and

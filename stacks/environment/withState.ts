@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { logWarning } from "../../components/lib/pulumi/log.ts";
-import { recordedState } from "../../components/lib/pulumi/recorded.ts";
+import { logWarning } from "../../components/internal/pulumi/log.ts";
+import { recordedState } from "../../components/internal/pulumi/recorded.ts";
 import { lostSettingsProblem, type StackConfig } from "../settings/displaced.ts";
 import { fitToState } from "../settings/fitToState.ts";
 import { renameProblem } from "../settings/renamed.ts";

@@ -1,8 +1,8 @@
 import type * as z from "zod";
-import type { EngineSource } from "../../components/docker-engine/source.ts";
-import type { EngineSetting } from "../../components/lib/util/dockerNames.ts";
-import type { Identity } from "../../components/lib/util/identity.ts";
-import { text } from "../../components/lib/util/words.ts";
+import type { EngineSource } from "../../components/host/docker/source.ts";
+import type { EngineSetting } from "../../components/internal/util/dockerNames.ts";
+import type { Identity } from "../../components/internal/util/identity.ts";
+import { text } from "../../components/internal/util/words.ts";
 import type { ServiceName } from "../environment/images.ts";
 import { LOCAL } from "../values/fields.ts";
 

@@ -1,4 +1,4 @@
-import { nameIn } from "../../components/lib/util/urn.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import { checkedLabs } from "../compat/firstRelease.ts";
 import { LAB_TYPE } from "../labs/index.ts";
 import type { ExistingResource } from "./lastOutputs.ts";

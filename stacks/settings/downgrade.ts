@@ -1,5 +1,5 @@
-import { nameIn } from "../../components/lib/util/urn.ts";
-import { unframed } from "../../components/shell/frame.ts";
+import { unframed } from "../../components/internal/shell/frame.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import type { Config } from "./resolved.ts";
 

@@ -1,5 +1,5 @@
-import { REDIS } from "../../components/hit-counter/services.ts";
-import { nameIn } from "../../components/lib/util/urn.ts";
+import { REDIS } from "../../components/container/hit-counter/services.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import type { LabSettings } from "../labs/index.ts";
 import { HITS_VOLUME } from "../labs/swarm/description.ts";
 import type { ExistingResource } from "./lastOutputs.ts";

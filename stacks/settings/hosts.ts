@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { JumpHost } from "../../components/host-script/HostScript.ts";
-import { printable } from "../../components/lib/util/printable.ts";
-import { withoutPrivateKey } from "../../components/shell/sshOptions.ts";
+import type { JumpHost } from "../../components/host/HostScript.ts";
+import { withoutPrivateKey } from "../../components/internal/shell/sshOptions.ts";
+import { printable } from "../../components/internal/util/printable.ts";
 import { expectedHostKey, type HostSettings } from "../values/fields.ts";
 import type { HostAccess } from "./access.ts";
 import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";

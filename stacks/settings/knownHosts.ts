@@ -1,5 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { keyOf } from "../../components/shell/sshOptions.ts";
+import { keyOf } from "../../components/internal/shell/sshOptions.ts";
 import { InferredHostRecord } from "../compat/inferredHosts.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { HostRecord } from "./hostRecord.ts";

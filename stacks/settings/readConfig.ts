@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { logInfo } from "../../components/lib/pulumi/log.ts";
-import { ownIdentity } from "../../components/lib/pulumi/ownLabels.ts";
-import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
+import { logInfo } from "../../components/internal/pulumi/log.ts";
+import { ownIdentity } from "../../components/internal/pulumi/ownLabels.ts";
+import { DEFAULT_ENGINE } from "../../components/internal/util/dockerNames.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
 import { parseConfig, settingPaths } from "./config.ts";
 import type { StackConfig } from "./displaced.ts";
@@ -13,7 +13,7 @@ import { withPreset } from "./presets.ts";
  * Reads the stack's settings from the Pulumi configuration and from environment variables, and
  * validates the settings. The labs get their settings from the returned object.
  *
- * The components do not use this function. Code in components/lib/pulumi reads some Pulumi
+ * The components do not use this function. Code in components/internal/pulumi reads some Pulumi
  * configuration directly (`dockernet:probes`, the `docker:` provider settings and
  * `pulumi:disable-default-providers`), and some components also read environment variables.
  */

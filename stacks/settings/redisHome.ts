@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { MACHINE_LABEL } from "../../components/lib/util/identity.ts";
-import { nameIn } from "../../components/lib/util/urn.ts";
+import { MACHINE_LABEL } from "../../components/internal/util/identity.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
 import { LOCAL } from "../values/fields.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 import { machineOf } from "./placement.ts";

@@ -1,6 +1,6 @@
-import { type Identity, ownerOf } from "../../components/lib/util/identity.ts";
-import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
-import { parseAssignments } from "../../components/shell/scriptText.ts";
+import { parseAssignments } from "../../components/internal/shell/scriptText.ts";
+import { type Identity, ownerOf } from "../../components/internal/util/identity.ts";
+import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
 import type { ExistingResource } from "./lastOutputs.ts";
 
 /**

@@ -1,7 +1,7 @@
-import { clientUrl, type MemberIdentity, peerUrl } from "../../components/etcd-cluster/settings.ts";
-import { hostAddress, parseCidr } from "../../components/lib/cidr.ts";
-import { hostId, nodeId } from "../../components/lib/util/nodeId.ts";
-import { PORTS } from "../../components/lib/util/ports.ts";
+import { clientUrl, type MemberIdentity, peerUrl } from "../../components/etcd/args/settings.ts";
+import { hostAddress, parseCidr } from "../../components/internal/util/cidr.ts";
+import { hostId, nodeId } from "../../components/internal/util/nodeId.ts";
+import { PORTS } from "../../components/internal/util/ports.ts";
 import {
   containerPart,
   type HostName,

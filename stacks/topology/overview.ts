@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { stripControlCharacters } from "../../components/lib/util/controlCharacters.ts";
-import { GWBRIDGE } from "../../components/lib/util/dockerNames.ts";
-import { hostOf, parseNodeId } from "../../components/lib/util/nodeId.ts";
+import { stripControlCharacters } from "../../components/internal/util/controlCharacters.ts";
+import { GWBRIDGE } from "../../components/internal/util/dockerNames.ts";
+import { hostOf, parseNodeId } from "../../components/internal/util/nodeId.ts";
 import { SERVICES } from "../labs/swarm/checks.ts";
 import { Topology, type TopologyLink, type TopologyNode } from "./topology.ts";
 

@@ -1,5 +1,5 @@
-import { GWBRIDGE, PARENT_DRIVERS } from "../../components/lib/util/dockerNames.ts";
-import { hostId, nodeId } from "../../components/lib/util/nodeId.ts";
+import { GWBRIDGE, PARENT_DRIVERS } from "../../components/internal/util/dockerNames.ts";
+import { hostId, nodeId } from "../../components/internal/util/nodeId.ts";
 
 /**
  * The kinds of topology nodes. `TopologyNode` in stacks/topology/topology.ts explains each kind.

@@ -51,7 +51,7 @@ const Facts = z.record(z.string(), z.string());
 export const TopologyNode = z.strictObject({
   /**
    * The node's id, unique in the environment: `KIND:NAME`, followed by `@HOST` unless the object is
-   * on the workstation or is itself a host (see components/lib/util/nodeId.ts).
+   * on the workstation or is itself a host (see components/internal/util/nodeId.ts).
    */
   id: z.string(),
   kind: z.enum(NODE_KINDS),

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { isHostKey, isUser } from "../../components/internal/shell/sshOptions.ts";
 import {
   cableProblem,
   hostAddress,
@@ -7,10 +8,9 @@ import {
   isInside,
   parseCidr,
   withoutPrefix,
-} from "../../components/lib/cidr.ts";
-import { LOOPBACK, reservedProblem } from "../../components/lib/util/ranges.ts";
-import { expected, text } from "../../components/lib/util/words.ts";
-import { isHostKey, isUser } from "../../components/shell/sshOptions.ts";
+} from "../../components/internal/util/cidr.ts";
+import { LOOPBACK, reservedProblem } from "../../components/internal/util/ranges.ts";
+import { expected, text } from "../../components/internal/util/words.ts";
 
 /** The maximum number of hosts in an environment, whether practice nodes or the user's hosts. */
 export const MAX_HOSTS = 7;

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { publint } from "publint";
 import { satisfies } from "semver";
-import { errorTail, run } from "../../components/lib/util/run.ts";
+import { errorTail, run } from "../../components/internal/util/run.ts";
 import {
   componentsOf,
   nonComponentExportsOf,
@@ -105,12 +105,11 @@ describe("the npm package", function () {
     const compiled = modules.flatMap((module) =>
       [".js", ".js.map", ".d.ts"].map((kind) => `dist/${module}${kind}`),
     );
-    const folders = new Set(modules.map(dirname));
-    const scripts = [...folders].flatMap((folder) =>
-      globSync("*.sh", { cwd: join(PROJECT, "components", folder) }).map((script) =>
-        join("dist", folder, script),
-      ),
-    );
+    const notForComponents =
+      /(reservation|identity|on-host\/image|swarm\/cluster\/alone)\.sh$|^practice\/vm/;
+    const scripts = globSync("**/*.sh", { cwd: join(PROJECT, "components") })
+      .filter((script) => !notForComponents.test(script))
+      .map((script) => join("dist", script));
     const images = globSync("{box,node,tiny,web}/*", { cwd: join(PROJECT, "images") }).map(
       (file) => `images/${file}`,
     );
@@ -129,7 +128,7 @@ describe("the npm package", function () {
       [...compiled, ...scripts, ...images, ...templates, ...pages, ...others].sort(),
     );
     assert.deepEqual(
-      [...folders].filter((folder) => /address-reservation|engine-identity/.test(folder)),
+      modules.filter((module) => /AddressReservation|EngineIdentity|PracticeVm/.test(module)),
       [],
     );
   });
@@ -192,7 +191,7 @@ describe("the npm package", function () {
     const cjs = `console.log(JSON.stringify(${JSON.stringify(entries)}.map((entry) => require.resolve(entry))))`;
     assert.deepEqual(JSON.parse(await node("--input-type=commonjs", "--eval", cjs)), files);
     await assert.rejects(
-      node("--eval", 'require.resolve("dockernet/dist/lib/cidr.js")'),
+      node("--eval", 'require.resolve("dockernet/dist/internal/util/cidr.js")'),
       /ERR_PACKAGE_PATH_NOT_EXPORTED/,
     );
   });
@@ -239,7 +238,7 @@ describe("the npm package", function () {
 
   it("cites the manual only by paths that exist where the package is installed", async () => {
     const { manualPage } = await import(
-      pathToFileURL(join(installed.unpacked, "dist/lib/util/manualPage.js")).href
+      pathToFileURL(join(installed.unpacked, "dist/internal/util/manualPage.js")).href
     );
     const citations = globSync(join(installed.unpacked, "dist/**/*.{js,cjs}")).flatMap((module) => [
       ...readFileSync(module, "utf8").matchAll(/(manualPage\(")?(docs\/[\w./-]+\.md)/g),

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { defaultSubnet } from "../../components/lib/util/identity.ts";
-import { run } from "../../components/lib/util/run.ts";
+import { defaultSubnet } from "../../components/internal/util/identity.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { sourceHere } from "../support/package/examples.ts";
 import { writeProject } from "../support/package/installed.ts";
 import { packageUserOfSuite } from "../support/package/user.ts";

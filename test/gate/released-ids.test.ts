@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { RELEASES } from "../support/released/releases.ts";
 
@@ -9,7 +9,7 @@ import { RELEASES } from "../support/released/releases.ts";
  */
 const CREATION =
   /\b(?:(problem|warning|skipped|ok)\(|(?:level|wrong|fault|stepRepairedByUpdate)\(|id:|const id =)\s*["`]([a-z$][\w${}-]*)["`]/g;
-/** Matches a problem that a script prints (etcd-cluster/health.sh), with the same captures. */
+/** Matches a problem that a script prints (etcd/scripts/health.sh), with the same captures. */
 const SCRIPT_CREATION = /\becho "(problem) ([a-z-]+) /g;
 /**
  * Ids that earlier releases only passed from checks to `lab recover`. No command printed these ids,
@@ -27,10 +27,15 @@ const COMPOSED: Record<string, string> = {
 const SOURCES = [
   "lab/*.ts",
   "lab/hosts/etcd/*.sh",
+  "components/etcd/scripts/*.sh",
+  "components/host/firewall/*.ts",
+  "components/host/path/*.ts",
+  "components/reachability/*.ts",
+  "components/internal/ssh/*.ts",
+  // The same folders, as the releases up to 1.5.0 name them.
   "components/etcd-cluster/*.sh",
   "components/firewall/*.ts",
   "components/host-path/*.ts",
-  "components/reachability/*.ts",
   "components/ssh-session/*.ts",
 ];
 

@@ -1,6 +1,6 @@
 import { globSync } from "node:fs";
 import pMap from "p-map";
-import { errorTail } from "../../components/lib/util/run.ts";
+import { errorTail } from "../../components/internal/util/run.ts";
 import { go, goProgramNamed } from "../../offline/build.ts";
 import { stream, which } from "../../toolchain/run.ts";
 import { type Count, countCommand, sum, timed } from "./count.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 
 /**
  * The code and toolchain with which a test ran. A recorded result is valid only while both are

@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import pMap from "p-map";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { stream } from "../../toolchain/run.ts";
 import { type Count, countCommand, sum } from "./count.ts";

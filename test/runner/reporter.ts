@@ -1,7 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { relative } from "node:path";
 import Mocha from "mocha";
-import type { CommandFailure } from "../../components/lib/util/run.ts";
+import type { CommandFailure } from "../../components/internal/util/run.ts";
 import { suiteState } from "../support/suiteState.ts";
 import type { Result } from "./count.ts";
 import { saveFailureLogs } from "./evidence.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 
 /**

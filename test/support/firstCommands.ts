@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { satisfies } from "semver";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { copyCheckout } from "./clone.ts";
 import { installStock, pathWith, type Stock } from "./stock.ts";

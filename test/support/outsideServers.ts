@@ -1,6 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { existsSync, readFileSync } from "node:fs";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { which } from "../../toolchain/run.ts";
 
 const RESOLVER_FILES = ["/etc/resolv.conf", "/run/systemd/resolve/resolv.conf"];

@@ -1,5 +1,5 @@
 import { delimiter, join, sep } from "node:path";
-import { run } from "../../components/lib/util/run.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { scratchFolder } from "./workshop.ts";
 
 /** The versions of Node.js and npm on a user's machine. */

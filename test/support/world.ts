@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { DEFAULT_ENGINE } from "../../components/lib/util/dockerNames.ts";
-import { run } from "../../components/lib/util/run.ts";
+import { DEFAULT_ENGINE } from "../../components/internal/util/dockerNames.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { which } from "../../toolchain/run.ts";
 import { outsideServers } from "./outsideServers.ts";

@@ -20,7 +20,7 @@ function importsOf(file: string, loaded = false): string[] {
 /** The folders of lab/, lowest layer first. A folder may import only from earlier folders. */
 const LAYERS = ["hosts", "network", "recovery", "verify", "operate", "teach", "commands"];
 /** A row of the map of components/ in CONTRIBUTING.md, which is the only list of those layers. */
-const MAP_ROW = /^\| (\d+) \| ([^|]+) \| ([^|]+) \|/gm;
+const MAP_ROW = /^\| (\d+) \| ([^|]+) \|/gm;
 /** Matches a path that a script includes, or that a module reads at run time. */
 const INCLUDED = /^\. (\.\S+)$|new URL\(\s*"(\.\.\/[^"]+)"/gm;
 /** The subcommand files that may import from another subcommand's folder, each with its reason. */
@@ -96,10 +96,9 @@ function cyclesAmong(nodes: readonly string[], next: (node: string) => string[])
 }
 
 describe("the map of components/", () => {
-  const parts = [...textOf("CONTRIBUTING.md").matchAll(MAP_ROW)].flatMap(([, layer, role, names]) =>
+  const parts = [...textOf("CONTRIBUTING.md").matchAll(MAP_ROW)].flatMap(([, layer, names]) =>
     [...(names ?? "").matchAll(/`([^`]+)`/g)].map(([, name = ""]) => ({
       name,
-      role,
       layer: Number(layer),
     })),
   );
@@ -112,7 +111,7 @@ describe("the map of components/", () => {
       join(dirname(file), script ?? read ?? ""),
     );
     return [...importsOf(file), ...included]
-      .filter((used) => used.startsWith("components/") && partOf(used) !== partOf(file))
+      .filter((used) => used.startsWith("components/"))
       .map((used): Import => [file, used]);
   });
 
@@ -121,24 +120,34 @@ describe("the map of components/", () => {
     assert.deepEqual(names.toSorted(), [...new Set(sources.map(partOf))].sort());
   });
 
-  it("calls exactly those parts public from which the package exports a value", () => {
-    const exports = textOf("components/index.ts").matchAll(/export \{([^}]*)\} from "([^"]+)"/g);
-    const exporting = [...exports].map(([, , file = ""]) => partOf(join("components", file)));
-    const marked = parts.filter(({ role }) => role === "public").map(({ name }) => name);
-    assert.deepEqual(marked.sort(), exporting.sort());
+  it("has at most 16 entries, and a README in each subject", () => {
+    assert.ok(readdirSync(join(PROJECT, "components")).length <= 16);
+    const introduced = globSync("components/*/README.md", { cwd: PROJECT }).map(partOf);
+    const subjects = parts.filter(({ name }) => name.endsWith("/") && name !== "provider/");
+    assert.deepEqual(introduced.sort(), subjects.map(({ name }) => name).sort());
   });
 
-  it("lets no part use a higher layer, in TypeScript or in shell", () => {
-    assert.ok(uses.some(([file]) => file.endsWith(".sh")));
-    const upward = uses.filter(([file, used]) => layerOfPart(used) > layerOfPart(file));
+  it("has every class of the package at the top of its subject", () => {
+    const exports = textOf("components/index.ts").matchAll(/export \{[^}]*\} from "([^"]+)"/g);
+    const nested = [...exports].filter(([, file = ""]) => !/^\.\/\w+\/\w+\.ts$/.test(file));
+    assert.deepEqual(nested, []);
+  });
+
+  it("lets a part use only lower layers, in TypeScript or in shell", () => {
+    const across = uses.filter(([file, used]) => partOf(used) !== partOf(file));
+    assert.ok(across.some(([file]) => file.endsWith(".sh")));
+    const upward = across.filter(([file, used]) => layerOfPart(used) >= layerOfPart(file));
     assert.deepEqual(formatImports(upward), []);
   });
 
-  it("lets no parts use each other in a cycle", () => {
-    const usedBy = (part: string) =>
-      uses.filter(([file]) => partOf(file) === part).map(([, used]) => partOf(used));
-    const names = parts.map(({ name }) => name);
-    assert.deepEqual(cyclesAmong(names, usedBy), []);
+  it("lets no subfolders of host/ or internal/ use each other in a cycle", () => {
+    const subfolderOf = (file: string) => /^components\/((host|internal)\/\w+)\//.exec(file)?.[1];
+    const usedBy = (folder: string) =>
+      uses
+        .filter(([file, used]) => subfolderOf(file) === folder && subfolderOf(used) !== folder)
+        .flatMap(([, used]) => subfolderOf(used) ?? []);
+    const folders = new Set(sources.flatMap((file) => subfolderOf(file) ?? []));
+    assert.deepEqual(cyclesAmong([...folders], usedBy), []);
   });
 });
 
@@ -190,23 +199,18 @@ describe("the layout of the sources", () => {
     );
     const suggests = (file: string) => /^(?! *(\*|\/\/|#)).*npx (lab|pulumi)/m.test(textOf(file));
     assert.deepEqual([...sources, ...scripts].filter(suggests), [
-      "components/lib/pulumi/commandLines.ts",
+      "components/internal/pulumi/commandLines.ts",
     ]);
   });
 
-  it("sends the messages of a program only through lib/pulumi/log.ts", () => {
+  it("sends the messages of a program only through internal/pulumi/log.ts", () => {
     const program = files.filter((file) => /^(components\/|stacks\/|index\.ts)/.test(file));
     const logs = (file: string) => /\blog(\.(info|warn|error)\b|\[level\])/.test(textOf(file));
-    assert.deepEqual(program.filter(logs), ["components/lib/pulumi/log.ts"]);
+    assert.deepEqual(program.filter(logs), ["components/internal/pulumi/log.ts"]);
   });
 
-  it("keeps Pulumi out of components/lib/util, and only cidr.ts directly in components/lib", () => {
-    assert.deepEqual(reachedFrom(inFolder("components/lib/util/")).filter(loadsPulumi), []);
-    assert.deepEqual(readdirSync(join(PROJECT, "components/lib")).sort(), [
-      "cidr.ts",
-      "pulumi",
-      "util",
-    ]);
+  it("keeps Pulumi out of components/internal/util", () => {
+    assert.deepEqual(reachedFrom(inFolder("components/internal/util/")).filter(loadsPulumi), []);
   });
 
   it("has a `Needed by:` comment with a release number in every file of compat/", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
-import { withVerbs } from "../../components/host-script/verbs.ts";
-import { assignments, readScript } from "../../components/shell/scriptText.ts";
+import { withVerbs } from "../../components/host/script/verbs.ts";
+import { assignments, readScript } from "../../components/internal/shell/scriptText.ts";
 import type { StateResource } from "../../lab/recovery/state.ts";
 import { withoutStackTraces } from "../support/stackTraces.ts";
 
@@ -46,7 +46,7 @@ export async function recordResources(
   return seen;
 }
 
-const CERTIFICATES = new URL("../../components/etcd-cluster/certificates.sh", import.meta.url);
+const CERTIFICATES = new URL("../../components/etcd/certificates/certificates.sh", import.meta.url);
 let issued: string | undefined;
 
 /**

@@ -137,7 +137,7 @@ describe("whatever a message names exists for its reader", function () {
 
   it("a setting of a lab, also in the messages of the Compose project that the lab app runs", () => {
     const ofApp = ofPackage.filter(
-      ({ file, knowsReader }) => /^components\/(compose|port-guard)\//.test(file) && !knowsReader,
+      ({ file, knowsReader }) => /^components\/(compose|host\/guard)\//.test(file) && !knowsReader,
     );
     const names = lastWords(settings);
     assert.deepEqual(

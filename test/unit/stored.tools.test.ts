@@ -58,7 +58,7 @@ describe("the resources in users' Pulumi states", () => {
       recorded.filter((name) => !now.includes(name)),
       [],
       "an upgrade would delete these resources with their data. Give their successors an " +
-        "alias (componentOptions) or migrate the state (components/compat/), then update " +
+        "alias (componentOptions) or migrate the state (components/internal/compat/), then update " +
         "stored.json",
     );
     assert.deepEqual(

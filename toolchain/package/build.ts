@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
-import { errorTail, run } from "../../components/lib/util/run.ts";
+import { errorTail, run } from "../../components/internal/util/run.ts";
 import { CHECKOUT_DATA_FOLDER, PROJECT } from "../environment.ts";
 import { SetupError } from "../step.ts";
 

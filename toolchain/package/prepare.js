@@ -8,7 +8,7 @@ const root = resolve(fileURLToPath(import.meta.url), "..", "..", "..");
 // npm also runs `prepare` for `npx dockernet` inside a checkout. Skip the build in that case,
 // because the command then runs from the sources.
 if (process.env.npm_command !== "exec" || process.env.npm_config_local_prefix !== root) {
-  await import("../../components/compile.js");
+  await import("./compile.js");
   const { bundle } = await import("./bundle.js");
   await bundle(join(root, "dist", "dockernet.cjs"));
 }

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
-import { quoteIfNeeded } from "../../components/lib/util/quote.ts";
-import { run } from "../../components/lib/util/run.ts";
+import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
+import { run } from "../../components/internal/util/run.ts";
 import { PROJECT } from "../environment.ts";
 import { main } from "../main.ts";
 import { stream } from "../run.ts";

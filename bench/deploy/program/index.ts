@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { RemoteEngine } from "../../../components/RemoteEngine.ts";
+import { RemoteEngine } from "../../../components/host/RemoteEngine.ts";
 import type { Host } from "../../dockerOverSsh.ts";
 import type { Application } from "../deploy.ts";
 

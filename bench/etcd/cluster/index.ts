@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
-import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
+import { EtcdCluster } from "../../../components/etcd/EtcdCluster.ts";
 import type { EtcdHost } from "../byHand.ts";
 
 const config = new pulumi.Config();

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
-import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
+import { SwarmService } from "../../../components/swarm/SwarmService.ts";
 import { COMMAND } from "../../sleeper.ts";
 import type { Swarm } from "../swarm.ts";
 import { REPLICAS, serviceNames } from "../workload.ts";

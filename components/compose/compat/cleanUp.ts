@@ -1,4 +1,4 @@
-import { manualPage } from "../../lib/util/manualPage.ts";
+import { manualPage } from "../../internal/util/manualPage.ts";
 import { firstContainerOf, type History } from "../plan/history.ts";
 import type { ComposePlan, Site } from "../plan/types.ts";
 

@@ -1,5 +1,5 @@
-import { REFUSED_CONNECTION_ADVICE } from "../../ssh-session/advice.ts";
-import type { LoginResponse } from "../../ssh-session/response.ts";
+import { REFUSED_CONNECTION_ADVICE } from "../../internal/ssh/advice.ts";
+import type { LoginResponse } from "../../internal/ssh/response.ts";
 
 export interface AskedHost {
   readonly name: string;

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { leaveEngineOut } from "../../engine-access/engine.ts";
-import { ifLostAdvice } from "../../host-access/refusals.ts";
-import { isLab, upCommand } from "../../lib/pulumi/commandLines.ts";
-import { failUnlessSkipped } from "../../lib/pulumi/failingStep.ts";
-import { logWarning } from "../../lib/pulumi/log.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
+import { ifLostAdvice } from "../../host/access/refusals.ts";
+import { leaveEngineOut } from "../../host/engine/engine.ts";
+import { isLab, upCommand } from "../../internal/pulumi/commandLines.ts";
+import { failUnlessSkipped } from "../../internal/pulumi/failingStep.ts";
+import { logWarning } from "../../internal/pulumi/log.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";
 import { type AskedHost, judgeAbsences } from "./absences.ts";

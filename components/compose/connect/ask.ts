@@ -1,17 +1,17 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { Engine } from "../../engine-access/engine.ts";
-import { providerEnvironment } from "../../engine-access/engineShell.ts";
-import { sessionOf } from "../../host-access/commandLogin.ts";
-import { engineLoginOf } from "../../host-access/hostSessions.ts";
-import { awaitsItsVm } from "../../host-access/vm.ts";
-import { perRun } from "../../lib/pulumi/sdk.ts";
-import { causeOf } from "../../lib/util/userError.ts";
-import type { SshHost } from "../../machines/host.ts";
-import { sshShell } from "../../shell/hostShell.ts";
-import type { EngineShell } from "../../shell/providerShell.ts";
-import { sshOptions } from "../../shell/sshOptions.ts";
-import type { PinnedLogin } from "../../ssh-session/account.ts";
-import type { Session } from "../../ssh-session/session.ts";
+import { sessionOf } from "../../host/access/commandLogin.ts";
+import { engineLoginOf } from "../../host/access/hostSessions.ts";
+import { awaitsItsVm } from "../../host/access/vm.ts";
+import { Engine } from "../../host/engine/engine.ts";
+import { providerEnvironment } from "../../host/engine/engineShell.ts";
+import type { SshHost } from "../../host/machines/host.ts";
+import { perRun } from "../../internal/pulumi/sdk.ts";
+import { sshShell } from "../../internal/shell/hostShell.ts";
+import type { EngineShell } from "../../internal/shell/providerShell.ts";
+import { sshOptions } from "../../internal/shell/sshOptions.ts";
+import type { PinnedLogin } from "../../internal/ssh/account.ts";
+import type { Session } from "../../internal/ssh/session.ts";
+import { causeOf } from "../../internal/util/userError.ts";
 import type { Answer } from "./manager.ts";
 
 // Asks hosts without a Docker provider, because a manager that runs no service has none.

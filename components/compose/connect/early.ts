@@ -1,4 +1,4 @@
-import { askEarly } from "../../lib/pulumi/probing.ts";
+import { askEarly } from "../../internal/pulumi/probing.ts";
 import type { ComposePlan, PlannedSite } from "../plan/types.ts";
 import { surveySite } from "../review/survey.ts";
 import { engineOnHost } from "./ask.ts";

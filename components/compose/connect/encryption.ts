@@ -1,5 +1,5 @@
-import type { SshHost } from "../../machines/host.ts";
-import { compareEngines, lacksEsp } from "../../swarm-network/encryption.ts";
+import type { SshHost } from "../../host/machines/host.ts";
+import { compareEngines, lacksEsp } from "../../swarm/network/encryption.ts";
 import type { PlannedNetwork } from "../plan/types.ts";
 
 /**

@@ -1,10 +1,10 @@
-import { recordedMachineOfEngine } from "../../host-access/identity.ts";
-import { refuseChangedMachine, refuseIfDead } from "../../host-access/refusals.ts";
-import { isLab, recoverCommand } from "../../lib/pulumi/commandLines.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { MACHINE_LABEL, parseMachineId } from "../../lib/util/identity.ts";
-import { nameIn } from "../../lib/util/urn.ts";
-import type { Machine } from "../../machines/recorded.ts";
+import { recordedMachineOfEngine } from "../../host/access/identity.ts";
+import { refuseChangedMachine, refuseIfDead } from "../../host/access/refusals.ts";
+import type { Machine } from "../../host/machines/recorded.ts";
+import { isLab, recoverCommand } from "../../internal/pulumi/commandLines.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { MACHINE_LABEL, parseMachineId } from "../../internal/util/identity.ts";
+import { nameIn } from "../../internal/util/urn.ts";
 import type { History } from "../plan/history.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";

@@ -1,5 +1,5 @@
-import { refuseRejectedLogin } from "../../host-access/firstLogin.ts";
-import { isLab } from "../../lib/pulumi/commandLines.ts";
+import { refuseRejectedLogin } from "../../host/access/firstLogin.ts";
+import { isLab } from "../../internal/pulumi/commandLines.ts";
 import type { ComposePlan } from "../plan/types.ts";
 import { loginOnHost, sessionOnHost } from "./ask.ts";
 import { containersByMachine } from "./formerMachines.ts";

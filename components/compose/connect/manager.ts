@@ -1,5 +1,5 @@
-import type { SwarmMembership } from "../../lib/util/inspected.ts";
-import { lockedManagerAdvice } from "../../machines/standing.ts";
+import { lockedManagerAdvice } from "../../host/machines/standing.ts";
+import type { SwarmMembership } from "../../internal/util/inspected.ts";
 import type { SwarmAccess } from "../plan/types.ts";
 
 /** What an engine says about its swarm; undefined if the host cannot be asked yet. */

@@ -1,5 +1,5 @@
-import type { SshHost } from "../../machines/host.ts";
-import type { RemoteEngine } from "../../RemoteEngine.ts";
+import type { SshHost } from "../../host/machines/host.ts";
+import type { RemoteEngine } from "../../host/RemoteEngine.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { ComposeModel } from "../model/types.ts";
 

@@ -1,19 +1,19 @@
 import * as pulumi from "@pulumi/pulumi";
-import { dockerProviderOf, providerHosts } from "../../engine-access/engineShell.ts";
 import {
   acceptingCommand,
   DISCARD_SETTING,
   isLossAccepted,
   warnOfStandingAcceptance,
-} from "../../host-access/acceptedLosses.ts";
-import { type Holder, holderOf, vmHolderOf } from "../../host-access/vm.ts";
-import { isLab } from "../../lib/pulumi/commandLines.ts";
-import { logWarning } from "../../lib/pulumi/log.ts";
-import { recordedState } from "../../lib/pulumi/recorded.ts";
-import { valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { manualPage } from "../../lib/util/manualPage.ts";
-import type { SshHost } from "../../machines/host.ts";
+} from "../../host/access/acceptedLosses.ts";
+import { type Holder, holderOf, vmHolderOf } from "../../host/access/vm.ts";
+import { dockerProviderOf, providerHosts } from "../../host/engine/engineShell.ts";
+import type { SshHost } from "../../host/machines/host.ts";
+import { isLab } from "../../internal/pulumi/commandLines.ts";
+import { logWarning } from "../../internal/pulumi/log.ts";
+import { recordedState } from "../../internal/pulumi/recorded.ts";
+import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { manualPage } from "../../internal/util/manualPage.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { DataHolders, RecordedVm } from "../plan/record.ts";
 import { ComposeError } from "../read/command.ts";

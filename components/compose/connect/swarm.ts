@@ -1,5 +1,5 @@
-import { awaitsItsVm } from "../../host-access/vm.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
+import { awaitsItsVm } from "../../host/access/vm.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import type { ComposePlan, SwarmAccess } from "../plan/types.ts";
 import { isEncrypted } from "../read/networkValues.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";

@@ -1,4 +1,4 @@
-import { parseMachineId } from "../../lib/util/identity.ts";
+import { parseMachineId } from "../../internal/util/identity.ts";
 import type { History } from "../plan/history.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { ComposePlan } from "../plan/types.ts";

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Engine } from "../../engine-access/engine.ts";
-import type { SwarmMembership } from "../../lib/util/inspected.ts";
-import type { SshHost } from "../../machines/host.ts";
+import type { Engine } from "../../host/engine/engine.ts";
+import type { SshHost } from "../../host/machines/host.ts";
+import type { SwarmMembership } from "../../internal/util/inspected.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { History } from "../plan/history.ts";
 import type { ProjectRecord } from "../plan/record.ts";

@@ -1,4 +1,4 @@
-import type { Advice } from "../../container/report.ts";
+import type { Advice } from "../../container/watch/report.ts";
 import type { ComposeModel } from "../model/types.ts";
 import { serverSignsOf } from "../plan/life.ts";
 

@@ -1,16 +1,16 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerArgs } from "../../container/args.ts";
-import { secondsOf } from "../../container/healthProbes.ts";
-import type { Mount, Publish, Ulimit } from "../../container/parts.ts";
-import { FINGERPRINT } from "../../lib/pulumi/labels.ts";
-import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
-import { isEmpty } from "../../lib/util/covers.ts";
-import { digest } from "../../lib/util/digest.ts";
-import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../lib/util/dockerNames.ts";
-import { CREATOR_LABEL, ownerOf } from "../../lib/util/identity.ts";
-import { nonEmptyOrUndefined } from "../../lib/util/lists.ts";
-import { withoutUndefined } from "../../lib/util/objects.ts";
+import type { ContainerArgs } from "../../container/args/args.ts";
+import { secondsOf } from "../../container/args/healthProbes.ts";
+import type { Mount, Publish, Ulimit } from "../../container/args/parts.ts";
+import { FINGERPRINT } from "../../internal/pulumi/labels.ts";
+import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { isEmpty } from "../../internal/util/covers.ts";
+import { digest } from "../../internal/util/digest.ts";
+import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
+import { CREATOR_LABEL, ownerOf } from "../../internal/util/identity.ts";
+import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
+import { withoutUndefined } from "../../internal/util/objects.ts";
 import { endpointInputs } from "../model/endpoints.ts";
 import {
   cpusOf,

@@ -1,10 +1,10 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { commandOptions } from "../../lib/pulumi/commandProvider.ts";
-import { gated } from "../../lib/pulumi/gated.ts";
-import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
-import { valueIfKnown, watchFailures } from "../../lib/pulumi/sdk.ts";
-import { ownerOf } from "../../lib/util/identity.ts";
+import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
+import { gated } from "../../internal/pulumi/gated.ts";
+import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
+import { ownerOf } from "../../internal/util/identity.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import { recordOf } from "../plan/record.ts";
 import type { PlannedSite } from "../plan/types.ts";

@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { normalizeContainerPath } from "../../container/mounts.ts";
-import type { Engine } from "../../engine-access/engine.ts";
-import { refusal, unknown, valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
+import { normalizeContainerPath } from "../../container/args/mounts.ts";
+import type { Engine } from "../../host/engine/engine.ts";
+import { refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { PlannedService } from "../plan/types.ts";
 import { unsharedVolumeProblem } from "../read/values.ts";
 

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ImageCopy } from "../../image-copy/ImageCopy.ts";
-import { asImageId } from "../../lib/pulumi/imageIds.ts";
-import { unknown } from "../../lib/pulumi/sdk.ts";
-import { digest } from "../../lib/util/digest.ts";
-import type { SshHost } from "../../machines/host.ts";
-import { ServiceImage } from "../../ServiceImage.ts";
+import type { SshHost } from "../../host/machines/host.ts";
+import { ImageCopy } from "../../image/ImageCopy.ts";
+import { ServiceImage } from "../../image/ServiceImage.ts";
+import { asImageId } from "../../internal/pulumi/imageIds.ts";
+import { unknown } from "../../internal/pulumi/sdk.ts";
+import { digest } from "../../internal/util/digest.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { PlannedService } from "../plan/types.ts";

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import type { ContainerArgs } from "../../container/args.ts";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
+import type { ContainerArgs } from "../../container/args/args.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { ConnectedPlan, Connection } from "../connect/types.ts";
 import { holdsData } from "../plan/stores.ts";
 import type { ComposePlan, PlannedService, PlannedSite, Site } from "../plan/types.ts";

@@ -1,5 +1,5 @@
-import type { BridgeNetworkArgs } from "../../BridgeNetwork.ts";
-import { nonEmptyOrUndefined } from "../../lib/util/lists.ts";
+import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
+import type { BridgeNetworkArgs } from "../../network/BridgeNetwork.ts";
 import { activePoolsOf, composeSubnetsOf, isPlainBridge } from "../model/subnets.ts";
 import type { PlannedNetwork } from "../plan/types.ts";
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Container } from "../../Container.ts";
+import type { Container } from "../../container/Container.ts";
 import type { ConnectedPlan, Connection } from "../connect/types.ts";
 import { mayBeHttp } from "../model/services.ts";
 import type { PlannedPort } from "../plan/types.ts";

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { HostScript } from "../../host-script/HostScript.ts";
-import { ownIdentity } from "../../lib/pulumi/ownLabels.ts";
-import { connection, unknown } from "../../lib/pulumi/sdk.ts";
-import { stackLabels } from "../../lib/util/identity.ts";
-import { REATTACH } from "../../swarm-cluster/SwarmCluster.ts";
-import { SwarmNetwork } from "../../swarm-network/SwarmNetwork.ts";
+import { HostScript } from "../../host/HostScript.ts";
+import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { connection, unknown } from "../../internal/pulumi/sdk.ts";
+import { stackLabels } from "../../internal/util/identity.ts";
+import { REATTACH } from "../../swarm/SwarmCluster.ts";
+import { SwarmNetwork } from "../../swarm/SwarmNetwork.ts";
 import { sshHostNamed } from "../connect/names.ts";
 import type { ProjectContext } from "../connect/types.ts";
 import { composeSubnetsOf } from "../model/subnets.ts";

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Brings a project's containers back after a reboot, in a swarm that no SwarmCluster has made.
 # Takes the variables of reattachUnit.sh.
-# shellcheck source=components/swarm-cluster/reattachUnit.sh
-. ../../swarm-cluster/reattachUnit.sh
+# shellcheck source=components/swarm/cluster/reattachUnit.sh
+. ../../swarm/cluster/reattachUnit.sh
 
 check() { : "${COMPOSE_PROJECT:?}"; }
 

@@ -1,7 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { nonEmptyOrUndefined } from "../../lib/util/lists.ts";
-import { withoutUndefined } from "../../lib/util/objects.ts";
+import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
+import { withoutUndefined } from "../../internal/util/objects.ts";
 import { runningServices } from "./services.ts";
 import type { ComposeModel, Service } from "./types.ts";
 

@@ -1,5 +1,5 @@
 import { Address6 } from "ip-address";
-import type { NetworkSubnets } from "../../network/pools.ts";
+import type { NetworkSubnets } from "../../network/docker/pools.ts";
 import type { Network, Pool } from "./types.ts";
 
 export const isIpv6Pool = ({ subnet = "" }: Pool): boolean => subnet.includes(":");

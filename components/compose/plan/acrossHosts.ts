@@ -1,4 +1,4 @@
-import { labelLinesProblem } from "../../lib/util/labelLines.ts";
+import { labelLinesProblem } from "../../internal/util/labelLines.ts";
 import { joinedService, NAMESPACE_KEYS } from "../model/services.ts";
 import { activePoolsOf, composeSubnetsOf } from "../model/subnets.ts";
 import { holdsData, isPerHost, storesOverlap } from "./stores.ts";

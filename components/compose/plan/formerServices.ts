@@ -1,5 +1,5 @@
-import { COMPOSE_SERVICE } from "../../lib/util/dockerNames.ts";
-import { MACHINE_LABEL } from "../../lib/util/identity.ts";
+import { COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
+import { MACHINE_LABEL } from "../../internal/util/identity.ts";
 import { firstContainerOf, type History } from "./history.ts";
 import type { StoreId } from "./types.ts";
 

@@ -1,5 +1,5 @@
-import type { AnonymousVolume } from "../../container/mounts.ts";
-import { childUrn, nameIn, typeIn } from "../../lib/util/urn.ts";
+import type { AnonymousVolume } from "../../container/args/mounts.ts";
+import { childUrn, nameIn, typeIn } from "../../internal/util/urn.ts";
 import { type ProjectRecord, parseRecord } from "./record.ts";
 import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
 

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { Address6 } from "ip-address";
-import { networkOf, overlap } from "../../lib/cidr.ts";
+import { networkOf, overlap } from "../../internal/util/cidr.ts";
 import { ipv6AddressOf } from "../model/endpoints.ts";
 import { activePoolsOf, canonicalAddress } from "../model/subnets.ts";
 import type { ComposeModel } from "../model/types.ts";

@@ -1,4 +1,4 @@
-import type { Life } from "../../container/life.ts";
+import type { Life } from "../../container/watch/life.ts";
 import {
   isAwaitedAs,
   isHealthcheckOff,

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { join, posix } from "node:path";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { digest } from "../../lib/util/digest.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { digest } from "../../internal/util/digest.ts";
 import { isWithin } from "../model/paths.ts";
 import { MIB } from "../model/services.ts";
 import { ComposeError } from "../read/command.ts";

@@ -1,4 +1,4 @@
-import type { Life } from "../../container/life.ts";
+import type { Life } from "../../container/watch/life.ts";
 import type { Network, Service } from "../model/types.ts";
 import type { Bind } from "../read/binds.ts";
 import type { Project } from "../read/readProject.ts";

@@ -1,18 +1,18 @@
-import { askIn } from "../../host-access/askIn.ts";
-import { encryptionGuess, hostInWords, sourceRouteFinding } from "../../host-path/findings.ts";
-import { USES } from "../../host-path/hostPorts.ts";
+import { askIn } from "../../host/access/askIn.ts";
+import { encryptionGuess, hostInWords, sourceRouteFinding } from "../../host/path/findings.ts";
+import { USES } from "../../host/path/hostPorts.ts";
 import {
   type PathEnd,
   pathMtuOf,
   portFaults,
   portFaultsBothWays,
   sourceAddressOf,
-} from "../../host-path/testPath.ts";
-import { isAddress } from "../../lib/cidr.ts";
-import { isLab } from "../../lib/pulumi/commandLines.ts";
-import { type Finding, problem } from "../../lib/util/finding.ts";
-import { PORTS } from "../../lib/util/ports.ts";
-import { readScript } from "../../shell/scriptText.ts";
+} from "../../host/path/testPath.ts";
+import { isLab } from "../../internal/pulumi/commandLines.ts";
+import { readScript } from "../../internal/shell/scriptText.ts";
+import { isAddress } from "../../internal/util/cidr.ts";
+import { type Finding, problem } from "../../internal/util/finding.ts";
+import { PORTS } from "../../internal/util/ports.ts";
 import { sessionOnHost } from "../connect/ask.ts";
 import { sshHostNamed } from "../connect/names.ts";
 import type { Surroundings } from "./surroundings.ts";

@@ -1,4 +1,4 @@
-import { isLab } from "../../lib/pulumi/commandLines.ts";
+import { isLab } from "../../internal/pulumi/commandLines.ts";
 
 // Tells from an engine's error why a probe's container has not started, and what helps.
 

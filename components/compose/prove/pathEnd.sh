@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Prints the engine's address and its data address in the swarm. Only root can read the data
 # address, which is usually the same address.
-# shellcheck source=components/host-script/advertised.sh
-. ../../host-script/advertised.sh
+# shellcheck source=components/host/library/advertised.sh
+. ../../host/library/advertised.sh
 
 print_swarm_addresses 2>/dev/null ||
   timeout 20 docker info --format '{{.Swarm.NodeAddr}} {{.Swarm.NodeAddr}}' </dev/null

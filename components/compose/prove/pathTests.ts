@@ -1,7 +1,7 @@
-import { logWarning } from "../../lib/pulumi/log.ts";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { distinctFindings, type Finding, findingsInWords } from "../../lib/util/finding.ts";
-import { causeOf } from "../../lib/util/userError.ts";
+import { logWarning } from "../../internal/pulumi/log.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { distinctFindings, type Finding, findingsInWords } from "../../internal/util/finding.ts";
+import { causeOf } from "../../internal/util/userError.ts";
 import { networkKeysOf, networkOwnerOf } from "../model/services.ts";
 import type { ComposePlan, PlannedService } from "../plan/types.ts";
 import type { Occasion } from "./hostPaths.ts";

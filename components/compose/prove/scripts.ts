@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Engine } from "../../engine-access/engine.ts";
-import { runCountOf } from "../../lib/pulumi/onDemand.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { digest } from "../../lib/util/digest.ts";
-import { quote } from "../../lib/util/quote.ts";
+import type { Engine } from "../../host/engine/engine.ts";
+import { runCountOf } from "../../internal/pulumi/onDemand.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { LOCAL_SHELL, stdinShellCommand } from "../../internal/shell/hostShell.ts";
+import { assignments, LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
+import { digest } from "../../internal/util/digest.ts";
+import { quote } from "../../internal/util/quote.ts";
 import type { ProbeImage } from "../../reachability/connect.ts";
 import { declareProbe, type LastProbe } from "../../reachability/probeStep.ts";
-import { LOCAL_SHELL, stdinShellCommand } from "../../shell/hostShell.ts";
-import { assignments, LOCAL_PREAMBLE } from "../../shell/scriptText.ts";
 import type { ProjectContext } from "../connect/types.ts";
 
 // A probe of a Compose project may need several engines at once. So its step runs on the

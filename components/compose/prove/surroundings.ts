@@ -1,5 +1,5 @@
-import { type Engine, engineOf } from "../../engine-access/engine.ts";
-import { sshDestinationsOf } from "../../engine-access/engineShell.ts";
+import { type Engine, engineOf } from "../../host/engine/engine.ts";
+import { sshDestinationsOf } from "../../host/engine/engineShell.ts";
 import { type ExplainCommand, explainCommandOn } from "../../reachability/violations.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 

@@ -5,12 +5,12 @@
 #   CONTAINER   the container's name
 #   ENGINE_SEC  the time limit of a docker command
 #   SLOWNESS    the factor for time limits
-# shellcheck source=components/shell/path.sh
-. ../../shell/path.sh
+# shellcheck source=components/internal/shell/path.sh
+. ../../internal/shell/path.sh
 # shellcheck source=components/compose/prove/borrow.sh
 . ./borrow.sh
-# shellcheck source=components/swarm-cluster/await.sh
-. ../../swarm-cluster/await.sh
+# shellcheck source=components/swarm/cluster/await.sh
+. ../../swarm/cluster/await.sh
 
 engine() { timeout "$((${ENGINE_SEC:?} * ${SLOWNESS:?}))" docker "$@"; }
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { UserError } from "../../lib/util/userError.ts";
-import { isOlder } from "../../lib/util/versions.ts";
+import { UserError } from "../../internal/util/userError.ts";
+import { isOlder } from "../../internal/util/versions.ts";
 
 /** The command that starts Compose: a program and its first arguments, such as `docker compose`. */
 export type ComposeCommand = readonly string[];

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
-import { envFileSizeProblem } from "../../container/limits.ts";
-import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import { envFileSizeProblem } from "../../container/args/limits.ts";
+import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import type { ComposeModel } from "../model/types.ts";
 import { type ComposeCall, composeConfigOrUndefined } from "./command.ts";
 import { pathsContaining } from "./searchModel.ts";

@@ -1,4 +1,4 @@
-import { environmentSizeProblem, portCountProblem } from "../../container/limits.ts";
+import { environmentSizeProblem, portCountProblem } from "../../container/args/limits.ts";
 import { publishedPortsOf, replicasOf, runningServices } from "../model/services.ts";
 import type { ComposeModel } from "../model/types.ts";
 

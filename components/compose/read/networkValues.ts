@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { Address6 } from "ip-address";
-import { isInside } from "../../lib/cidr.ts";
-import { poolProblem } from "../../network/pools.ts";
+import { isInside } from "../../internal/util/cidr.ts";
+import { poolProblem } from "../../network/docker/pools.ts";
 import { aliasesOf, endpointInputs, membersOf, renamingLinks } from "../model/endpoints.ts";
 import { networkKeysOf, replicasOf } from "../model/services.ts";
 import { activePoolsOf, isIpv6Pool } from "../model/subnets.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { exposeWarnings } from "../model/endpoints.ts";
 import { runningServices } from "../model/services.ts";
 import type { ComposeModel } from "../model/types.ts";

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
 import { posix } from "node:path";
-import type { ContainerFile } from "../../container/parts.ts";
+import type { ContainerFile } from "../../container/args/parts.ts";
 import { MIB } from "../model/services.ts";
 import type { ComposeModel, FileSource, FileUse, Service } from "../model/types.ts";
 import type { Bind } from "./binds.ts";

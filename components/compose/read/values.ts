@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { isAbsolute, resolve } from "node:path";
-import { deviceProblem } from "../../container/devices.ts";
-import { healthcheckProblem } from "../../container/healthProbes.ts";
+import { deviceProblem } from "../../container/args/devices.ts";
+import { healthcheckProblem } from "../../container/args/healthProbes.ts";
 import { securityOptionsOf } from "../declare/providerInputs.ts";
 import {
   cpuQuotaOf,

@@ -1,6 +1,6 @@
-import type { Outcome } from "../../container/release.ts";
-import type { InspectedContainer } from "../../lib/util/inspected.ts";
-import { manualPage } from "../../lib/util/manualPage.ts";
+import type { Outcome } from "../../container/declare/release.ts";
+import type { InspectedContainer } from "../../internal/util/inspected.ts";
+import { manualPage } from "../../internal/util/manualPage.ts";
 import type { PlannedService } from "../plan/types.ts";
 
 // A program that looks a name up only at its start, as nginx does for a plain `proxy_pass`, keeps

@@ -1,5 +1,5 @@
-import { judgeAtAGlance } from "../../container/life.ts";
-import type { Outcome } from "../../container/release.ts";
+import type { Outcome } from "../../container/declare/release.ts";
+import { judgeAtAGlance } from "../../container/watch/life.ts";
 import { replicasOf, runningServices } from "../model/services.ts";
 import type { ComposeModel } from "../model/types.ts";
 import type { PlannedService } from "../plan/types.ts";

@@ -1,6 +1,6 @@
-import { isDown, judgeAtAGlance } from "../../container/life.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import type { InspectedContainer } from "../../lib/util/inspected.ts";
+import { isDown, judgeAtAGlance } from "../../container/watch/life.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import type { ProjectImages } from "../declare/images.ts";
 import {

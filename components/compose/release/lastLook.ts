@@ -1,6 +1,6 @@
-import { hasCrashedInUpdate, judgeAtAGlance, resemblesServer } from "../../container/life.ts";
-import type { Outcome } from "../../container/release.ts";
-import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import type { Outcome } from "../../container/declare/release.ts";
+import { hasCrashedInUpdate, judgeAtAGlance, resemblesServer } from "../../container/watch/life.ts";
+import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import type { Outcomes } from "./outcomes.ts";
 
 /**

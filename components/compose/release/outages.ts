@@ -1,5 +1,5 @@
-import { judgeAtAGlance } from "../../container/life.ts";
-import type { Outcome } from "../../container/release.ts";
+import type { Outcome } from "../../container/declare/release.ts";
+import { judgeAtAGlance } from "../../container/watch/life.ts";
 import { networkKeysOf } from "../model/services.ts";
 import type { PlannedService } from "../plan/types.ts";
 import { takesTurns } from "./turns.ts";

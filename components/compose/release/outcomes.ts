@@ -1,4 +1,4 @@
-import type { Outcome } from "../../container/release.ts";
+import type { Outcome } from "../../container/declare/release.ts";
 
 /** What an update has done with the replicas of each service, keyed by service name. */
 export type Outcomes = ReadonlyMap<string, readonly Outcome[]>;

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Container } from "../../Container.ts";
-import type { Outcome, ReleaseRole } from "../../container/release.ts";
-import { gated } from "../../lib/pulumi/gated.ts";
-import { logInfo, logWarning } from "../../lib/pulumi/log.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
-import { causeOf } from "../../lib/util/userError.ts";
+import type { Container } from "../../container/Container.ts";
+import type { Outcome, ReleaseRole } from "../../container/declare/release.ts";
+import { gated } from "../../internal/pulumi/gated.ts";
+import { logInfo, logWarning } from "../../internal/pulumi/log.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { causeOf } from "../../internal/util/userError.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
 import type { ComposePlan, PlannedService } from "../plan/types.ts";
 import type { PathTests } from "../prove/pathTests.ts";

@@ -1,5 +1,5 @@
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { digest } from "../../lib/util/digest.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { digest } from "../../internal/util/digest.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import { containerArgs } from "../declare/containerArgs.ts";
 import { copiedFileLines } from "../declare/copies/copies.ts";

@@ -1,5 +1,5 @@
-import { secondsOf } from "../../container/healthProbes.ts";
-import { isDown, type Verdict } from "../../container/life.ts";
+import { secondsOf } from "../../container/args/healthProbes.ts";
+import { isDown, type Verdict } from "../../container/watch/life.ts";
 import type { Service } from "../model/types.ts";
 import type { PlannedService } from "../plan/types.ts";
 

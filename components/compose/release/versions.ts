@@ -2,10 +2,10 @@ import {
   type ContainerContext,
   inspectRecordedContainer,
   type RecordedContainer,
-} from "../../container/context.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { covers, isEmpty } from "../../lib/util/covers.ts";
-import { digest } from "../../lib/util/digest.ts";
+} from "../../container/declare/context.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { covers, isEmpty } from "../../internal/util/covers.ts";
+import { digest } from "../../internal/util/digest.ts";
 
 /** The outputs that differ between replicas of one version. A label has a digest of the ports. */
 const OWN_OUTPUTS = [

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { abridged } from "../../lib/util/lists.ts";
-import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import { abridged } from "../../internal/util/lists.ts";
+import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import { folderAbove, isWithin, pathsOverlap } from "../model/paths.ts";
 import { firstContainerOf } from "../plan/history.ts";
 import { mayHoldData } from "../plan/stores.ts";

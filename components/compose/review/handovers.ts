@@ -1,5 +1,5 @@
-import { joinedContainerIds } from "../../lib/util/inspected.ts";
-import { abridged } from "../../lib/util/lists.ts";
+import { joinedContainerIds } from "../../internal/util/inspected.ts";
+import { abridged } from "../../internal/util/lists.ts";
 import { networkKeysOf } from "../model/services.ts";
 import { collide, describeAsset, isData, keyOf } from "../plan/holdings.ts";
 import type { Asset, Holding } from "../plan/types.ts";

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { COMPOSE_SERVICE } from "../../lib/util/dockerNames.ts";
-import type { InspectedContainer, InspectedNetwork } from "../../lib/util/inspected.ts";
+import { COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
+import type { InspectedContainer, InspectedNetwork } from "../../internal/util/inspected.ts";
 import { collide, isData } from "../plan/holdings.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import { mayHoldData } from "../plan/stores.ts";

@@ -1,5 +1,5 @@
-import { covers } from "../../lib/util/covers.ts";
-import { isOlder } from "../../lib/util/versions.ts";
+import { covers } from "../../internal/util/covers.ts";
+import { isOlder } from "../../internal/util/versions.ts";
 import { ownContainers, serviceLabelOf } from "./held.ts";
 import type { RuleInput, Survey } from "./types.ts";
 

@@ -1,4 +1,4 @@
-import { parseMachineId } from "../../lib/util/identity.ts";
+import { parseMachineId } from "../../internal/util/identity.ts";
 import { formerServicesOf } from "../plan/formerServices.ts";
 import { firstContainerOf, type History, serviceOf } from "../plan/history.ts";
 import type { DataHolders } from "../plan/record.ts";

@@ -1,4 +1,4 @@
-import { manualPage } from "../../lib/util/manualPage.ts";
+import { manualPage } from "../../internal/util/manualPage.ts";
 import { type FormerService, formerServicesOf, formerStoresOf } from "../plan/formerServices.ts";
 import { firstContainerOf, type History } from "../plan/history.ts";
 import { continues, holdsData } from "../plan/stores.ts";

@@ -1,7 +1,7 @@
-import { isAnonymous, mountsOf } from "../../container/mounts.ts";
-import { COMPOSE_PROJECT } from "../../lib/util/dockerNames.ts";
-import type { InspectedContainer } from "../../lib/util/inspected.ts";
-import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import { isAnonymous, mountsOf } from "../../container/args/mounts.ts";
+import { COMPOSE_PROJECT } from "../../internal/util/dockerNames.ts";
+import type { InspectedContainer } from "../../internal/util/inspected.ts";
+import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import { serviceLabelOf } from "./held.ts";
 import { namingAdvice } from "./leftVolumes.ts";
 import type { Problem, RuleInput } from "./types.ts";

@@ -1,9 +1,9 @@
-import { DIGESTS_LABEL } from "../../lib/util/digest.ts";
-import { COMPOSE_PROJECT, GWBRIDGE, isEngineNetwork } from "../../lib/util/dockerNames.ts";
-import { ownerInLabels } from "../../lib/util/identity.ts";
-import type { InspectedContainer, InspectedNetwork } from "../../lib/util/inspected.ts";
-import { abridged } from "../../lib/util/lists.ts";
-import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import { DIGESTS_LABEL } from "../../internal/util/digest.ts";
+import { COMPOSE_PROJECT, GWBRIDGE, isEngineNetwork } from "../../internal/util/dockerNames.ts";
+import { ownerInLabels } from "../../internal/util/identity.ts";
+import type { InspectedContainer, InspectedNetwork } from "../../internal/util/inspected.ts";
+import { abridged } from "../../internal/util/lists.ts";
+import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import { collide, describeAsset, isData, keyOf } from "../plan/holdings.ts";
 import type { Asset, Holding } from "../plan/types.ts";
 import { assetsOfContainer, assetsOfNetwork, newHoldings, serviceLabelOf } from "./held.ts";

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { renamedStackProblem } from "../../data-volume/renamedStack.ts";
-import { ownerInLabels } from "../../lib/util/identity.ts";
+import { renamedStackProblem } from "../../container/volume/renamedStack.ts";
+import { ownerInLabels } from "../../internal/util/identity.ts";
 import { formerServicesOf } from "../plan/formerServices.ts";
 import type { History } from "../plan/history.ts";
 import { holdsData } from "../plan/stores.ts";

@@ -1,6 +1,6 @@
-import { isCdiName } from "../../container/devices.ts";
-import { covers } from "../../lib/util/covers.ts";
-import { quoteIfNeeded } from "../../lib/util/quote.ts";
+import { isCdiName } from "../../container/args/devices.ts";
+import { covers } from "../../internal/util/covers.ts";
+import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import { firstContainerOf } from "../plan/history.ts";
 import { volumeNamesOf, volumesOf } from "../plan/stores.ts";
 import { loggingProblems } from "./logging.ts";

@@ -1,4 +1,4 @@
-import { forTerminal } from "../../lib/util/controlCharacters.ts";
+import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { History } from "../plan/history.ts";
 import type { ComposePlan, PlannedSite } from "../plan/types.ts";
 import { copyNotes, folderProblems, folderWarnings, hostDataWarnings } from "./folders.ts";

@@ -1,9 +1,14 @@
 import { posix } from "node:path";
-import { isCdiName } from "../../container/devices.ts";
-import type { Engine } from "../../engine-access/engine.ts";
-import { errorTail } from "../../lib/util/run.ts";
-import { LOCAL_SHELL, runScript, type ScriptShell, textOf } from "../../shell/hostShell.ts";
-import { assignments, readScript } from "../../shell/scriptText.ts";
+import { isCdiName } from "../../container/args/devices.ts";
+import type { Engine } from "../../host/engine/engine.ts";
+import {
+  LOCAL_SHELL,
+  runScript,
+  type ScriptShell,
+  textOf,
+} from "../../internal/shell/hostShell.ts";
+import { assignments, readScript } from "../../internal/shell/scriptText.ts";
+import { errorTail } from "../../internal/util/run.ts";
 import { copyVariables } from "../declare/copies/copyVariables.ts";
 import { volumeNamesOf } from "../plan/stores.ts";
 import { currentHoldings, recordedSiteHoldings } from "./held.ts";

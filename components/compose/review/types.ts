@@ -3,7 +3,7 @@ import type {
   InspectedNetwork,
   InspectedVolume,
   ListedNetwork,
-} from "../../lib/util/inspected.ts";
+} from "../../internal/util/inspected.ts";
 import type { History } from "../plan/history.ts";
 import type { ComposePlan, PlannedSite } from "../plan/types.ts";
 

@@ -1,5 +1,5 @@
 import { getVersion } from "@pulumi/docker/utilities.js";
-import { isOlder } from "../../lib/util/versions.ts";
+import { isOlder } from "../../internal/util/versions.ts";
 import { healthcheckOf } from "../declare/providerInputs.ts";
 import { composeSubnetsOf } from "../model/subnets.ts";
 import type { Service } from "../model/types.ts";

@@ -1,4 +1,4 @@
-import type { Variable } from "../envSyntax.ts";
+import type { Variable } from "../args/envSyntax.ts";
 
 // Needed by: env files that were read by release 1.0.0 or by the last 0.1.0 release (42bc41b). A
 // line must keep the value that those releases parsed, because a different value would replace the

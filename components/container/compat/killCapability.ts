@@ -1,8 +1,8 @@
-import { logWarning } from "../../lib/pulumi/log.ts";
-import { valueIfKnown } from "../../lib/pulumi/sdk.ts";
-import { quote } from "../../lib/util/quote.ts";
-import type { ContainerContext } from "../context.ts";
-import { needsKill } from "../parts.ts";
+import { logWarning } from "../../internal/pulumi/log.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { quote } from "../../internal/util/quote.ts";
+import { needsKill } from "../args/parts.ts";
+import type { ContainerContext } from "../declare/context.ts";
 
 // Needed by: containers that dockernet's 0.1.0 releases created before commit 42bc41b. Those
 // containers lack the kernel capability KILL.

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { reportUnknown } from "../../lib/pulumi/probing.ts";
-import { covers, isEmpty, sameItems } from "../../lib/util/covers.ts";
-import { type ContainerContext, inspectRecordedContainer } from "../context.ts";
-import { probedCommand, secondsOf } from "../healthProbes.ts";
-import { normalizeContainerPath } from "../mounts.ts";
+import { reportUnknown } from "../../internal/pulumi/probing.ts";
+import { covers, isEmpty, sameItems } from "../../internal/util/covers.ts";
+import { probedCommand, secondsOf } from "../args/healthProbes.ts";
+import { normalizeContainerPath } from "../args/mounts.ts";
+import { type ContainerContext, inspectRecordedContainer } from "../declare/context.ts";
 
 // Needed by: containers of the 0.1.0 releases, which have no label with the digests of their
 // inputs.

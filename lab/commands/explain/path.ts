@@ -1,6 +1,6 @@
-import { COMPOSE_SERVICE } from "../../../components/lib/util/dockerNames.ts";
-import { skipped } from "../../../components/lib/util/finding.ts";
-import { hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
+import { COMPOSE_SERVICE } from "../../../components/internal/util/dockerNames.ts";
+import { skipped } from "../../../components/internal/util/finding.ts";
+import { hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { diagnoseContainerName, reachObject } from "../../network/diagnosis/questions.ts";

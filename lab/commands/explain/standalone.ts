@@ -1,8 +1,8 @@
 import { isIPv4 } from "node:net";
 import { Command } from "commander";
-import { skipped, withHostInFixes } from "../../../components/lib/util/finding.ts";
-import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
-import { type Shell, sh } from "../../../components/lib/util/shell.ts";
+import { skipped, withHostInFixes } from "../../../components/internal/util/finding.ts";
+import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
+import { type Shell, sh } from "../../../components/internal/util/shell.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";

@@ -1,5 +1,5 @@
-import type { Finding, Level } from "../../../components/lib/util/finding.ts";
-import { counted } from "../../../components/lib/util/lists.ts";
+import type { Finding, Level } from "../../../components/internal/util/finding.ts";
+import { counted } from "../../../components/internal/util/lists.ts";
 import { table } from "./table.ts";
 
 const ORDER: readonly Level[] = ["problem", "warning", "skipped", "ok"];

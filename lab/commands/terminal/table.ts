@@ -1,4 +1,4 @@
-import { printable } from "../../../components/lib/util/printable.ts";
+import { printable } from "../../../components/internal/util/printable.ts";
 
 /**
  * Formats rows as a text table in which each column is as wide as its widest cell. All lines of a

@@ -1,6 +1,6 @@
 import { createLogUpdate } from "log-update";
-import { printable } from "../../../components/lib/util/printable.ts";
-import { UserError } from "../../../components/lib/util/userError.ts";
+import { printable } from "../../../components/internal/util/printable.ts";
+import { UserError } from "../../../components/internal/util/userError.ts";
 import {
   type CheckResult,
   type Environment,

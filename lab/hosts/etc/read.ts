@@ -1,5 +1,5 @@
-import { type Shell, sh } from "../../../components/lib/util/shell.ts";
-import { shellScript } from "../../../components/shell/facts.ts";
+import { shellScript } from "../../../components/internal/shell/facts.ts";
+import { type Shell, sh } from "../../../components/internal/util/shell.ts";
 import type { Container } from "../containers.ts";
 import { ProbeError } from "../probeError.ts";
 import type { HostSession } from "../session.ts";

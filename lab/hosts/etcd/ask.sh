@@ -8,10 +8,10 @@
 #   certificates         Prints a line for each certificate that etcd or the Docker engine uses: the
 #                        user (`etcd` or `engine`), the certificate and its CA bundle in base64, and
 #                        the host's current time.
-# shellcheck source=components/etcd-cluster/data.sh
-. ../../../components/etcd-cluster/data.sh
-# shellcheck source=components/etcd-cluster/http.sh
-. ../../../components/etcd-cluster/http.sh
+# shellcheck source=components/etcd/scripts/data.sh
+. ../../../components/etcd/scripts/data.sh
+# shellcheck source=components/etcd/scripts/http.sh
+. ../../../components/etcd/scripts/http.sh
 
 ask_member() {
   tls_folder=

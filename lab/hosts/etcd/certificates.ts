@@ -1,8 +1,8 @@
-import { certificatesIn } from "../../../components/etcd-cluster/certificateText.ts";
-import { CLOCK_FIX } from "../../../components/etcd-cluster/clocks.ts";
-import { dayOf, judgeExpiry } from "../../../components/etcd-cluster/expiry.ts";
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import type { FactScript, Facts } from "../../../components/shell/facts.ts";
+import { certificatesIn } from "../../../components/etcd/certificates/certificateText.ts";
+import { CLOCK_FIX } from "../../../components/etcd/certificates/clocks.ts";
+import { dayOf, judgeExpiry } from "../../../components/etcd/certificates/expiry.ts";
+import type { FactScript, Facts } from "../../../components/internal/shell/facts.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
 import { factsOn } from "../facts.ts";
 import type { HostSession } from "../session.ts";
 

@@ -3,10 +3,10 @@
 # The functions call etcdctl and etcd's HTTP API, with the member's TLS certificates if the member
 # has any. Variables:
 #   NAME  the name of the etcd member on this host
-# shellcheck source=components/etcd-cluster/storage.sh
-. ../../../components/etcd-cluster/storage.sh
-# shellcheck source=components/etcd-cluster/http.sh
-. ../../../components/etcd-cluster/http.sh
+# shellcheck source=components/etcd/scripts/storage.sh
+. ../../../components/etcd/scripts/storage.sh
+# shellcheck source=components/etcd/scripts/http.sh
+. ../../../components/etcd/scripts/http.sh
 
 SUBJECT="etcd member $NAME"
 # shellcheck disable=SC2034 # used by common.sh

@@ -7,15 +7,15 @@
 #   disarm    Clears the cluster's NOSPACE alarm.
 # Facts that `room` prints:
 #   folder  the member's state directory
-#   data    the condition of the member's data (etcd-cluster/data.sh)
-#   and the lines of a verdict (etcd-cluster/health.sh), on this member's storage and on its cluster
+#   data    the condition of the member's data (etcd/scripts/data.sh)
+#   and the lines of a verdict (etcd/scripts/health.sh), on this member's storage and on its cluster
 # Variables:
 #   NAME   the name of the etcd member on this host
 #   PEERS  one "NAME CLIENT_URL" line for each member of the cluster (only for `room`)
 # shellcheck source=lab/hosts/etcd/client.sh
 . ./client.sh
-# shellcheck source=components/etcd-cluster/health.sh
-. ../../../components/etcd-cluster/health.sh
+# shellcheck source=components/etcd/scripts/health.sh
+. ../../../components/etcd/scripts/health.sh
 
 # Prints nothing if the member does not respond.
 revision() { print_field "$(PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null)" Revision; }

@@ -1,6 +1,6 @@
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { type Shell, sh } from "../../../components/lib/util/shell.ts";
-import { type Facts, readFacts } from "../../../components/shell/facts.ts";
+import { type Facts, readFacts } from "../../../components/internal/shell/facts.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { type Shell, sh } from "../../../components/internal/util/shell.ts";
 import { remountAdvice } from "../remount.ts";
 import type { HostSession } from "../session.ts";
 import { etcdScriptText } from "./script.ts";
@@ -10,9 +10,9 @@ export const ETCD_STORAGE_SCRIPT = new URL("room.sh", import.meta.url);
 /** The facts that room.sh prints about an etcd member and its cluster. */
 export interface EtcdStorage {
   readonly folder: string;
-  /** The condition of the member's data, as components/etcd-cluster/data.sh prints it. */
+  /** The condition of the member's data, as components/etcd/scripts/data.sh prints it. */
   readonly data: string;
-  /** The problems and warnings in the verdict of components/etcd-cluster/health.sh. */
+  /** The problems and warnings in the verdict of components/etcd/scripts/health.sh. */
   readonly verdict: readonly Finding[];
   /** Why the verdict is incomplete; empty if the verdict is complete. */
   readonly unknown: readonly string[];

@@ -1,7 +1,7 @@
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { type Facts, readFacts } from "../../../components/shell/facts.ts";
-import { scriptOf } from "../../../components/shell/hostShell.ts";
-import { assignments, readScript } from "../../../components/shell/scriptText.ts";
+import { type Facts, readFacts } from "../../../components/internal/shell/facts.ts";
+import { scriptOf } from "../../../components/internal/shell/hostShell.ts";
+import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../errors.ts";
 import { askOverSsh } from "../overSsh.ts";

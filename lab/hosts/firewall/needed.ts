@@ -1,6 +1,6 @@
-import { isDockerRule } from "../../../components/firewall/foreignRules.ts";
-import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
-import { mayHold, type RulePath, rulePathsIn } from "../../../components/firewall/ways.ts";
+import { isDockerRule } from "../../../components/host/firewall/foreignRules.ts";
+import type { Firewall, Rule } from "../../../components/host/firewall/rules.ts";
+import { mayHold, type RulePath, rulePathsIn } from "../../../components/host/firewall/ways.ts";
 import { type EngineSettings, settingOf } from "../engineSettings.ts";
 import type { Network } from "../networks.ts";
 

@@ -1,6 +1,6 @@
-import { FIREWALL_FACTS, readFirewall } from "../../../components/firewall/read.ts";
-import type { Firewall } from "../../../components/firewall/rules.ts";
-import { readFacts, shellScript } from "../../../components/shell/facts.ts";
+import { FIREWALL_FACTS, readFirewall } from "../../../components/host/firewall/read.ts";
+import type { Firewall } from "../../../components/host/firewall/rules.ts";
+import { readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
 import { factsOn } from "../facts.ts";
 import type { Netns } from "../netns.ts";
 import { ProbeError } from "../probeError.ts";

@@ -1,6 +1,6 @@
-import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { hostId, hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
-import { PORTS } from "../../../components/lib/util/ports.ts";
+import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import { hostId, hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
+import { PORTS } from "../../../components/internal/util/ports.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
 import {

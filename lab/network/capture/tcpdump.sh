@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# shellcheck source=components/shell/path.sh
-. ../../../components/shell/path.sh
+# shellcheck source=components/internal/shell/path.sh
+. ../../../components/internal/shell/path.sh
 
 # capture COMMAND...: runs COMMAND for as long as a heartbeat line arrives on standard input at
 # least every SILENCE_SEC seconds. COMMAND therefore also stops if the caller is killed or the SSH

@@ -1,9 +1,15 @@
 import { isIPv4 } from "node:net";
-import { allowTrafficCaveat, allowTrafficCommand } from "../../../components/firewall/admit.ts";
-import { type ChainOwner, moveToDockerZoneCommand } from "../../../components/firewall/managers.ts";
-import type { Chain } from "../../../components/firewall/rules.ts";
-import type { Advice } from "../../../components/lib/util/finding.ts";
-import { type Shell, sh } from "../../../components/lib/util/shell.ts";
+import {
+  allowTrafficCaveat,
+  allowTrafficCommand,
+} from "../../../components/host/firewall/admit.ts";
+import {
+  type ChainOwner,
+  moveToDockerZoneCommand,
+} from "../../../components/host/firewall/managers.ts";
+import type { Chain } from "../../../components/host/firewall/rules.ts";
+import type { Advice } from "../../../components/internal/util/finding.ts";
+import { type Shell, sh } from "../../../components/internal/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";
 import type { FirewallTraversal } from "../trace/firewall.ts";

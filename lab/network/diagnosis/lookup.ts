@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { sh } from "../../../components/internal/util/shell.ts";
 import { changeMount } from "../../hosts/etc/read.ts";
 import { addressesInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../../hosts/resolver.ts";
 import { hostOfContainer } from "../trace/containers.ts";

@@ -1,5 +1,9 @@
-import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { type Finding, markAsDeliberate, problem } from "../../../components/lib/util/finding.ts";
+import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import {
+  type Finding,
+  markAsDeliberate,
+  problem,
+} from "../../../components/internal/util/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { firewallTraversalsOf, obstaclesIn } from "../trace/firewall.ts";

@@ -1,4 +1,8 @@
-import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../components/internal/util/finding.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";

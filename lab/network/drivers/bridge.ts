@@ -1,6 +1,6 @@
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { type Advice, type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { type Advice, type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { sh } from "../../../components/internal/util/shell.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { engineRestartAdvice, engineSettingsOf } from "../../hosts/engineSettings.ts";
 import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";

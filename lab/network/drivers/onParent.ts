@@ -1,9 +1,9 @@
 import {
   driverWithArticle,
   type PARENT_DRIVERS,
-} from "../../../components/lib/util/dockerNames.ts";
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
+} from "../../../components/internal/util/dockerNames.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { sh } from "../../../components/internal/util/shell.ts";
 import { formatInterface, type Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";

@@ -1,6 +1,10 @@
-import { isInside } from "../../../components/lib/cidr.ts";
-import { distinctFindings, type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
+import { isInside } from "../../../components/internal/util/cidr.ts";
+import {
+  distinctFindings,
+  type Finding,
+  problem,
+} from "../../../components/internal/util/finding.ts";
+import { chainedWithAnd, type Shell, sh } from "../../../components/internal/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";

@@ -1,5 +1,9 @@
-import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../components/internal/util/finding.ts";
+import { sh } from "../../../components/internal/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { startAdvice, swarmAttachmentFaults } from "./swarmAttachment.ts";

@@ -5,8 +5,8 @@ import {
   markAsGuess,
   problem,
   withHostInFixes,
-} from "../../../components/lib/util/finding.ts";
-import { markAsPlaced, runOn, type Shell, sh } from "../../../components/lib/util/shell.ts";
+} from "../../../components/internal/util/finding.ts";
+import { markAsPlaced, runOn, type Shell, sh } from "../../../components/internal/util/shell.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

@@ -1,5 +1,5 @@
-import { isInside, networkOf, withoutPrefix } from "../../../components/lib/cidr.ts";
-import { hostOf, parseNodeId } from "../../../components/lib/util/nodeId.ts";
+import { isInside, networkOf, withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import { hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";

@@ -1,5 +1,5 @@
-import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../components/lib/util/dockerNames.ts";
-import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
+import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../components/internal/util/dockerNames.ts";
+import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";

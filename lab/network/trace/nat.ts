@@ -1,6 +1,6 @@
-import { reachableRulesIn } from "../../../components/firewall/reach.ts";
-import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
-import type { PacketProperties } from "../../../components/firewall/ways.ts";
+import { reachableRulesIn } from "../../../components/host/firewall/reach.ts";
+import type { Firewall, Rule } from "../../../components/host/firewall/rules.ts";
+import type { PacketProperties } from "../../../components/host/firewall/ways.ts";
 import type { Flow } from "./path.ts";
 
 export const packetsOf = ({ protocol, source, destination, port }: Flow): PacketProperties => ({

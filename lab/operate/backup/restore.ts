@@ -1,5 +1,5 @@
-import { counted } from "../../../components/lib/util/lists.ts";
-import type { Facts } from "../../../components/shell/facts.ts";
+import type { Facts } from "../../../components/internal/shell/facts.ts";
+import { counted } from "../../../components/internal/util/lists.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { keysWithOtherValueOrIndex, readableKey, readKeys } from "../../hosts/etcd/keys.ts";
 import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";

@@ -1,5 +1,5 @@
-import { counted } from "../../../components/lib/util/lists.ts";
-import { recordedOutput } from "../../../components/shell/frame.ts";
+import { recordedOutput } from "../../../components/internal/shell/frame.ts";
+import { counted } from "../../../components/internal/util/lists.ts";
 import {
   digestOf,
   type EtcdKey,

@@ -1,16 +1,20 @@
 import { createHash } from "node:crypto";
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { counted } from "../../../components/lib/util/lists.ts";
-import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
-import { errorTail, run, TimeoutError } from "../../../components/lib/util/run.ts";
-import { LoginShellError, ScriptError, textOf } from "../../../components/shell/hostShell.ts";
-import { jumpCommand } from "../../../components/shell/sshOptions.ts";
+import {
+  LoginShellError,
+  ScriptError,
+  textOf,
+} from "../../../components/internal/shell/hostShell.ts";
+import { jumpCommand } from "../../../components/internal/shell/sshOptions.ts";
 import {
   LOGIN_SHELL_FIX,
   loginArguments,
   sudoRefusal,
-} from "../../../components/ssh-session/advice.ts";
-import { agentKeys, agentProblem } from "../../../components/ssh-session/agent.ts";
+} from "../../../components/internal/ssh/advice.ts";
+import { agentKeys, agentProblem } from "../../../components/internal/ssh/agent.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { counted } from "../../../components/internal/util/lists.ts";
+import { quoteIfNeeded } from "../../../components/internal/util/quote.ts";
+import { errorTail, run, TimeoutError } from "../../../components/internal/util/run.ts";
 import type { HostAccess, JumpAccess } from "../../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../../stacks/settings/keyFile.ts";
 import type { LoginStep } from "../../../stacks/settings/loginAdvice.ts";

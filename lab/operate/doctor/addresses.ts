@@ -1,13 +1,13 @@
-import { overlap } from "../../../components/lib/cidr.ts";
-import { type Finding, ok, problem, skipped } from "../../../components/lib/util/finding.ts";
-import { type Identity, ownerOf } from "../../../components/lib/util/identity.ts";
-import { operands, type Shell, sh } from "../../../components/lib/util/shell.ts";
 import {
   type FactScript,
   type Facts,
   readFacts,
   shellScript,
-} from "../../../components/shell/facts.ts";
+} from "../../../components/internal/shell/facts.ts";
+import { overlap } from "../../../components/internal/util/cidr.ts";
+import { type Finding, ok, problem, skipped } from "../../../components/internal/util/finding.ts";
+import { type Identity, ownerOf } from "../../../components/internal/util/identity.ts";
+import { operands, type Shell, sh } from "../../../components/internal/util/shell.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 import { publishAddressOn } from "../../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../../stacks/settings/reservations.ts";
@@ -21,10 +21,7 @@ const TIMEOUT_MS = 10_000;
  * preflight checks (look.sh).
  */
 export const LOOK_SEC = "6";
-const RESERVATION = new URL(
-  "../../../components/address-reservation/reservation.sh",
-  import.meta.url,
-);
+const RESERVATION = new URL("../../../components/network/scripts/reservation.sh", import.meta.url);
 
 /**
  * Returns a script that prints which of the names, subnets and ports that the environment needs on

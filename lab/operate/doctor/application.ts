@@ -2,10 +2,15 @@ import type { PlannedSite } from "../../../components/compose/plan/types.ts";
 import { onSite, reviewPlan } from "../../../components/compose/review/review.ts";
 import { surveySite } from "../../../components/compose/review/survey.ts";
 import type { Survey } from "../../../components/compose/review/types.ts";
-import { type Finding, problem, skipped, warning } from "../../../components/lib/util/finding.ts";
-import { ownerOf } from "../../../components/lib/util/identity.ts";
-import { causeOf } from "../../../components/lib/util/userError.ts";
-import { LOCAL_SHELL } from "../../../components/shell/hostShell.ts";
+import { LOCAL_SHELL } from "../../../components/internal/shell/hostShell.ts";
+import {
+  type Finding,
+  problem,
+  skipped,
+  warning,
+} from "../../../components/internal/util/finding.ts";
+import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { causeOf } from "../../../components/internal/util/userError.ts";
 import { applicationHistory } from "../../../stacks/settings/application.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
@@ -20,7 +25,7 @@ export async function inspectApplication(
 ): Promise<Finding[]> {
   if (!plan) return [];
   // The class loads Pulumi's SDK, which would slow down the doctor of every other environment.
-  const { Engine } = await import("../../../components/engine-access/engine.ts");
+  const { Engine } = await import("../../../components/host/engine/engine.ts");
   const history = applicationHistory(state);
   const surveys = new Map<PlannedSite, Survey>();
   const unchecked: Finding[] = [];

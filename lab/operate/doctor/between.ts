@@ -1,25 +1,25 @@
+import { evenSizeWarning } from "../../../components/etcd/args/settings.ts";
 import {
   CLOCK_FIX,
   clockOffset,
   describeClockOffset,
   rejectsNewCertificates,
-} from "../../../components/etcd-cluster/clocks.ts";
-import { evenSizeWarning } from "../../../components/etcd-cluster/settings.ts";
-import { guardDrops } from "../../../components/firewall/guard.ts";
-import { managerOf } from "../../../components/firewall/managers.ts";
-import { readFirewall } from "../../../components/firewall/read.ts";
-import { answersAbout, PEERS_SCRIPT } from "../../../components/host-path/answers.ts";
-import { type NeededPort, silentPortFinding } from "../../../components/host-path/findings.ts";
-import { HOST_PORTS, isClusterLab } from "../../../components/host-path/hostPorts.ts";
+} from "../../../components/etcd/certificates/clocks.ts";
+import { guardDrops } from "../../../components/host/firewall/guard.ts";
+import { managerOf } from "../../../components/host/firewall/managers.ts";
+import { readFirewall } from "../../../components/host/firewall/read.ts";
+import { answersAbout, PEERS_SCRIPT } from "../../../components/host/path/answers.ts";
+import { type NeededPort, silentPortFinding } from "../../../components/host/path/findings.ts";
+import { HOST_PORTS, isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
 import {
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/lib/util/finding.ts";
-import { UNTIL_BOOT } from "../../../components/lib/util/untilBoot.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
+import { UNTIL_BOOT } from "../../../components/internal/util/untilBoot.ts";
 import { clusterSettings, hasEtcdTls } from "../../../stacks/settings/etcdCluster.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

@@ -1,8 +1,8 @@
-import { isDockerRule } from "../../../components/firewall/foreignRules.ts";
-import { readFirewall } from "../../../components/firewall/read.ts";
-import type { Firewall, Rule } from "../../../components/firewall/rules.ts";
-import { type Finding, ok, skipped, warning } from "../../../components/lib/util/finding.ts";
-import type { Facts } from "../../../components/shell/facts.ts";
+import { isDockerRule } from "../../../components/host/firewall/foreignRules.ts";
+import { readFirewall } from "../../../components/host/firewall/read.ts";
+import type { Firewall, Rule } from "../../../components/host/firewall/rules.ts";
+import type { Facts } from "../../../components/internal/shell/facts.ts";
+import { type Finding, ok, skipped, warning } from "../../../components/internal/util/finding.ts";
 import { describedLab } from "../../../stacks/labs/index.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

@@ -1,14 +1,14 @@
-import { FIREWALL_FACTS } from "../../../components/firewall/read.ts";
+import { FIREWALL_FACTS } from "../../../components/host/firewall/read.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
 import {
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/lib/util/finding.ts";
-import { ownerOf } from "../../../components/lib/util/identity.ts";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
+import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts, settingPaths } from "../../../stacks/settings/config.ts";

@@ -1,12 +1,12 @@
+import type { Facts } from "../../../components/internal/shell/facts.ts";
 import {
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/lib/util/finding.ts";
-import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
-import type { Facts } from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
+import { chainedWithAnd, type Shell, sh } from "../../../components/internal/util/shell.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { engineRefusal } from "../../../toolchain/engineRefusal.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";

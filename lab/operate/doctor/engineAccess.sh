@@ -5,8 +5,8 @@
 # Variables:
 #   SLOWNESS  the factor that extends the time limit of `docker version` on a slow host; default 1
 
-# shellcheck source=components/shell/path.sh
-. ../../../components/shell/path.sh
+# shellcheck source=components/internal/shell/path.sh
+. ../../../components/internal/shell/path.sh
 
 access() {
   # Run docker with the login's original PATH, as Pulumi's Docker provider does.

@@ -1,18 +1,18 @@
 import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../../components/internal/shell/facts.ts";
+import {
   type Finding,
   ok,
   problem,
   skipped,
   withHostInFixes,
-} from "../../../components/lib/util/finding.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { chainedWithAnd, type Shell, sh } from "../../../components/lib/util/shell.ts";
-import {
-  type FactScript,
-  type Facts,
-  readFacts,
-  shellScript,
-} from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
+import { chainedWithAnd, type Shell, sh } from "../../../components/internal/util/shell.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { hostEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";

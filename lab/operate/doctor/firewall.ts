@@ -3,11 +3,12 @@ import {
   dropPolicyFindings,
   foreignRulesWithEffect,
   isDockerRule,
-} from "../../../components/firewall/foreignRules.ts";
-import { hasGuard } from "../../../components/firewall/guard.ts";
-import { readFirewall } from "../../../components/firewall/read.ts";
-import type { Backend, Firewall } from "../../../components/firewall/rules.ts";
-import { type PacketProperties, rulePathsIn } from "../../../components/firewall/ways.ts";
+} from "../../../components/host/firewall/foreignRules.ts";
+import { hasGuard } from "../../../components/host/firewall/guard.ts";
+import { readFirewall } from "../../../components/host/firewall/read.ts";
+import type { Backend, Firewall } from "../../../components/host/firewall/rules.ts";
+import { type PacketProperties, rulePathsIn } from "../../../components/host/firewall/ways.ts";
+import type { Facts } from "../../../components/internal/shell/facts.ts";
 import {
   distinctFindings,
   type Finding,
@@ -15,8 +16,7 @@ import {
   problem,
   skipped,
   warning,
-} from "../../../components/lib/util/finding.ts";
-import type { Facts } from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
 import { engineInfo, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import {
   type EngineSettings,

@@ -1,23 +1,23 @@
-import { peerVariables } from "../../../components/docker-engine/peers.ts";
-import { engineVariables } from "../../../components/docker-engine/source.ts";
-import { DEFAULT_VERSION, sourceVariables } from "../../../components/etcd-cluster/settings.ts";
-import { FIREWALL_FACTS } from "../../../components/firewall/read.ts";
-import { type ClusterLab, isClusterLab } from "../../../components/host-path/hostPorts.ts";
+import { DEFAULT_VERSION, sourceVariables } from "../../../components/etcd/args/settings.ts";
+import { peerVariables } from "../../../components/host/docker/peers.ts";
+import { engineVariables } from "../../../components/host/docker/source.ts";
+import { FIREWALL_FACTS } from "../../../components/host/firewall/read.ts";
+import { type ClusterLab, isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../../components/internal/shell/facts.ts";
 import {
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/lib/util/finding.ts";
-import { ownerOf } from "../../../components/lib/util/identity.ts";
-import { PORTS } from "../../../components/lib/util/ports.ts";
-import {
-  type FactScript,
-  type Facts,
-  readFacts,
-  shellScript,
-} from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
+import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { PORTS } from "../../../components/internal/util/ports.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";
@@ -170,7 +170,7 @@ function engineScripts(config: Config, { name, address, labs, access }: PlannedH
     HOST_FACTS,
     SETTINGS_FACTS,
     installationFacts(config),
-    checksOf("install", "docker-engine/engine.sh", "install peers", {
+    checksOf("install", "host/docker/engine.sh", "install peers", {
       OWNER,
       ...engineVariables(source),
       ...peerVariables(peersOf(config, name)),
@@ -178,9 +178,9 @@ function engineScripts(config: Config, { name, address, labs, access }: PlannedH
     }),
   ];
   if (overlay === "swarm")
-    scripts.push(checksOf("swarm", "swarm-cluster/node.sh", "engine address", swarm));
+    scripts.push(checksOf("swarm", "swarm/cluster/node.sh", "engine address", swarm));
   if (overlay === "overlay")
-    scripts.push(checksOf("store", "cluster-store-engine/engine.sh", "engine settings", limit));
+    scripts.push(checksOf("store", "overlay/engine/engine.sh", "engine settings", limit));
   scripts.push(reservationFacts(config, name, overlay ? [config.settings[overlay].network] : []));
   return scripts;
 }
@@ -195,7 +195,7 @@ function memberScripts(
   const { supervisor, archive } = cluster;
   const member = checksOf(
     "member",
-    "etcd-cluster/member.sh",
+    "etcd/scripts/member.sh",
     `programs supervisor address owner ports $SOURCE${up ? "" : " data"}`,
     {
       NAME: name,

@@ -6,8 +6,8 @@
 # Variables:
 #   OWNER  the mark that identifies this environment as an installation's owner: project/stack
 
-# shellcheck source=components/docker-engine/engine.sh
-. ../../../components/docker-engine/engine.sh
+# shellcheck source=components/host/docker/engine.sh
+. ../../../components/host/docker/engine.sh
 
 installation() {
   if is_our_engine && ! is_installation_complete; then

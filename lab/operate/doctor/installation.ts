@@ -1,5 +1,5 @@
-import { ownerOf } from "../../../components/lib/util/identity.ts";
-import type { FactScript, Facts } from "../../../components/shell/facts.ts";
+import type { FactScript, Facts } from "../../../components/internal/shell/facts.ts";
+import { ownerOf } from "../../../components/internal/util/identity.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 
 /** Returns a script that reports whether the next `up` will install or repair a host's engine. */

@@ -1,5 +1,5 @@
-import { type Finding, ok, warning } from "../../../components/lib/util/finding.ts";
-import { nonEmptyOrUndefined } from "../../../components/lib/util/lists.ts";
+import { type Finding, ok, warning } from "../../../components/internal/util/finding.ts";
+import { nonEmptyOrUndefined } from "../../../components/internal/util/lists.ts";
 import { hostsOf, isLabOnGoneHost } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { WORKSTATION_LABEL } from "./finding.ts";

@@ -1,5 +1,5 @@
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { readFacts, shellScript } from "../../../components/shell/facts.ts";
+import { readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import type { Resource } from "../state/stackExport.ts";
 import { runOrDiagnoseSsh, type SshRefusal } from "./access.ts";

@@ -1,7 +1,7 @@
-import { answersAbout } from "../../../components/host-path/answers.ts";
-import { sourceRouteFinding } from "../../../components/host-path/findings.ts";
-import { type Finding, ok, problem, skipped } from "../../../components/lib/util/finding.ts";
-import type { Facts } from "../../../components/shell/facts.ts";
+import { answersAbout } from "../../../components/host/path/answers.ts";
+import { sourceRouteFinding } from "../../../components/host/path/findings.ts";
+import type { Facts } from "../../../components/internal/shell/facts.ts";
+import { type Finding, ok, problem, skipped } from "../../../components/internal/util/finding.ts";
 import type { PlannedHost } from "./host.ts";
 
 type Peer = Pick<PlannedHost, "name" | "address">;

@@ -2,11 +2,15 @@ import {
   isRateLimit,
   loginLimit,
   parseSshConnection,
-} from "../../../components/firewall/loginLimit.ts";
-import { FIREWALL_FACTS, readFirewall } from "../../../components/firewall/read.ts";
-import { type Finding, skipped, withHostInFixes } from "../../../components/lib/util/finding.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
+} from "../../../components/host/firewall/loginLimit.ts";
+import { FIREWALL_FACTS, readFirewall } from "../../../components/host/firewall/read.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import {
+  type Finding,
+  skipped,
+  withHostInFixes,
+} from "../../../components/internal/util/finding.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
-import { type Finding, ok, problem, warning } from "../../../components/lib/util/finding.ts";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
+import { type Finding, ok, problem, warning } from "../../../components/internal/util/finding.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { engineSettingProblem } from "../../../stacks/settings/engineSetting.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

@@ -1,5 +1,5 @@
-import { type Finding, warning } from "../../../components/lib/util/finding.ts";
-import { quoteIfNeeded } from "../../../components/lib/util/quote.ts";
+import { type Finding, warning } from "../../../components/internal/util/finding.ts";
+import { quoteIfNeeded } from "../../../components/internal/util/quote.ts";
 import type { OwnHost } from "../../../stacks/settings/hosts.ts";
 
 /**

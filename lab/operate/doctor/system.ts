@@ -1,12 +1,12 @@
+import type { Facts } from "../../../components/internal/shell/facts.ts";
 import {
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/lib/util/finding.ts";
-import { UNTIL_BOOT } from "../../../components/lib/util/untilBoot.ts";
-import type { Facts } from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
+import { UNTIL_BOOT } from "../../../components/internal/util/untilBoot.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { RESTART_CAUTION } from "../../hosts/engineSettings.ts";
 import { judgeFreeSpace, LAB_REMOVAL_CAUTION } from "./finding.ts";

@@ -1,12 +1,12 @@
+import type { FactScript, Facts } from "../../../components/internal/shell/facts.ts";
 import {
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/lib/util/finding.ts";
-import { VM_DEFAULTS } from "../../../components/practice-vm/defaults.ts";
-import type { FactScript, Facts } from "../../../components/shell/facts.ts";
+} from "../../../components/internal/util/finding.ts";
+import { VM_DEFAULTS } from "../../../components/practice/vm/defaults.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
 import { judgeFreeSpace } from "./finding.ts";

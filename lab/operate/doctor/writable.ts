@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync, statfsSync } from "node:fs";
 import { dirname } from "node:path";
-import { type Finding, ok, problem } from "../../../components/lib/util/finding.ts";
-import { systemProblem } from "../../../components/lib/util/systemProblem.ts";
+import { type Finding, ok, problem } from "../../../components/internal/util/finding.ts";
+import { systemProblem } from "../../../components/internal/util/systemProblem.ts";
 
 /** The free disk space to require: a generous estimate for a Pulumi state and its backups. */
 const NEEDED_BYTES = 16 * 2 ** 20;

@@ -6,10 +6,10 @@
 # Variables:
 #   NAME   the interface's name
 #   OWNER  the owner mark (project/stack), which must match the interface's alias
-# shellcheck source=components/host-script/prelude.sh
-. ../../../components/host-script/prelude.sh
-# shellcheck source=components/host-script/interfaces.sh
-. ../../../components/host-script/interfaces.sh
+# shellcheck source=components/host/library/prelude.sh
+. ../../../components/host/library/prelude.sh
+# shellcheck source=components/host/library/interfaces.sh
+. ../../../components/host/library/interfaces.sh
 
 ours() {
   is_own_interface link show dev "${NAME:?}" type veth ||

@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import type { Identity } from "../../../components/lib/util/identity.ts";
+import type { Identity } from "../../../components/internal/util/identity.ts";
 import {
   hostInterfaces,
   namespaceNames,
@@ -50,13 +50,13 @@ const kinds = <K extends string>(all: Readonly<Record<K, MarkedKind | undefined>
 export const ORPHAN_KINDS = kinds({
   container: undefined,
   "swarm node": {
-    script: component("swarm-cluster/node.sh"),
+    script: component("swarm/cluster/node.sh"),
     isNamed: isEngine,
     madeBy: () => ["SwarmCluster"],
     mark: OWNERS_LINE,
   },
   "virtual machine": {
-    script: component("practice-vm/vm.sh"),
+    script: component("practice/vm/vm.sh"),
     isNamed: (name, identity) => NODES.some((node) => name === vmName(identity, node)),
     madeBy: (name) => ["PracticeVm", name],
     mark: OWNERS_LINE,
@@ -78,31 +78,31 @@ export const ORPHAN_KINDS = kinds({
     mark: "its alias",
   },
   namespace: {
-    script: component("network-namespace/namespace.sh"),
+    script: component("network/scripts/namespace.sh"),
     isNamed: (name, identity) => namespaceNames(identity).includes(name),
     madeBy: (name) => ["NetworkNamespace", name],
     mark: "the alias of its loopback",
   },
   "cluster store": {
-    script: component("cluster-store-engine/engine.sh"),
+    script: component("overlay/engine/engine.sh"),
     isNamed: isEngine,
     madeBy: () => ["ClusterStoreEngine"],
     mark: OWNERS_LINE,
   },
   "port guard": {
-    script: component("port-guard/guard.sh"),
+    script: component("host/guard/guard.sh"),
     isNamed: (name) => /^[0-9a-f]{10}$/.test(name),
     madeBy: (name) => ["PortGuard", name],
     mark: OWNERS_LINE,
   },
   "etcd member": {
-    script: component("etcd-cluster/member.sh"),
+    script: component("etcd/scripts/member.sh"),
     isNamed: (name) => /^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/.test(name),
     madeBy: (name) => ["EtcdMember", name],
     mark: OWNERS_LINE,
   },
   engine: {
-    script: component("docker-engine/engine.sh"),
+    script: component("host/docker/engine.sh"),
     isNamed: isEngine,
     madeBy: () => ["DockerEngine"],
     mark: "its owner's file",
@@ -114,7 +114,7 @@ export const ORPHAN_KINDS = kinds({
     mark: OWNERS_LINE,
   },
   "key file": {
-    script: component("ssh-key/file.sh"),
+    script: component("host/key/file.sh"),
     isNamed: (name, identity) => name === join(PROJECT, userKeyFile(identity)),
     madeBy: (name) => ["SshKey", relative(PROJECT, name), name],
     mark: "this checkout's own folder of keys",

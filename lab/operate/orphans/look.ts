@@ -1,11 +1,11 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
-import { printable } from "../../../components/lib/util/printable.ts";
-import { quote } from "../../../components/lib/util/quote.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { type FactScript, shellScript } from "../../../components/shell/facts.ts";
-import { readScript } from "../../../components/shell/scriptText.ts";
+import { type FactScript, shellScript } from "../../../components/internal/shell/facts.ts";
+import { readScript } from "../../../components/internal/shell/scriptText.ts";
+import { printable } from "../../../components/internal/util/printable.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import { userKeyFile } from "../../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";

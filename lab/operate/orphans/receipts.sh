@@ -6,8 +6,8 @@
 # Variables:
 #   NAME   the folder
 #   OWNER  the owner mark (project/stack)
-# shellcheck source=components/host-script/owned.sh
-. ../../../components/host-script/owned.sh
+# shellcheck source=components/host/library/owned.sh
+. ../../../components/host/library/owned.sh
 
 # is_own_receipt FILE: fails for the receipt of another user, and for a pattern without a match.
 is_own_receipt() {

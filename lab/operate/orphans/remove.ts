@@ -1,7 +1,7 @@
-import { withVerbs } from "../../../components/host-script/verbs.ts";
-import { COMPOSE_PROJECT } from "../../../components/lib/util/dockerNames.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { assignments, readScript } from "../../../components/shell/scriptText.ts";
+import { withVerbs } from "../../../components/host/script/verbs.ts";
+import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
+import { COMPOSE_PROJECT } from "../../../components/internal/util/dockerNames.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import { removeContainer } from "../../recovery/removeContainer.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import { ORPHAN_KINDS, type SweptKind } from "./kinds.ts";

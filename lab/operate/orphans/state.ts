@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { recordedOwner } from "../../../stacks/settings/renamed.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

@@ -1,5 +1,5 @@
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdStopped } from "../../hosts/etcd.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";

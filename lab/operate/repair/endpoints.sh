@@ -11,10 +11,10 @@
 #
 # Variables:
 #   SLOWNESS   The factor by which time limits are multiplied (default: 1).
-# shellcheck source=components/cluster-store-engine/endpoints.sh
-. ../../../components/cluster-store-engine/endpoints.sh
-# shellcheck source=components/cluster-store-engine/unrestored.sh
-. ../../../components/cluster-store-engine/unrestored.sh
+# shellcheck source=components/overlay/engine/endpoints.sh
+. ../../../components/overlay/engine/endpoints.sh
+# shellcheck source=components/overlay/engine/unrestored.sh
+. ../../../components/overlay/engine/unrestored.sh
 
 stale() {
   local stale_endpoints

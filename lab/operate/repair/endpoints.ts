@@ -1,6 +1,10 @@
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { type FactScript, readFacts, shellScript } from "../../../components/shell/facts.ts";
+import {
+  type FactScript,
+  readFacts,
+  shellScript,
+} from "../../../components/internal/shell/facts.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";

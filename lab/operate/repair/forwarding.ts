@@ -1,5 +1,5 @@
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { step } from "../../recovery/step.ts";

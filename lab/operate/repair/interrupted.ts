@@ -1,5 +1,5 @@
-import { DIGESTS_LABEL } from "../../../components/lib/util/digest.ts";
-import type { Finding } from "../../../components/lib/util/finding.ts";
+import { DIGESTS_LABEL } from "../../../components/internal/util/digest.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
 import { sortPendingScripts, withPendingScripts } from "../../recovery/pendingScripts.ts";
 import { exportState, importState } from "../../recovery/stack.ts";
 import { step } from "../../recovery/step.ts";

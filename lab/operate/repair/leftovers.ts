@@ -1,6 +1,6 @@
-import { isClusterLab } from "../../../components/host-path/hostPorts.ts";
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { LAB_LABEL } from "../../../components/lib/util/identity.ts";
+import { isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { LAB_LABEL } from "../../../components/internal/util/identity.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";

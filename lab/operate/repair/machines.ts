@@ -1,4 +1,4 @@
-import type { Finding } from "../../../components/lib/util/finding.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
 import { type HostMachine, machineNames } from "../../hosts/machines.ts";
 import { stepFor, stepRepairedByUpdate } from "../../recovery/step.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";

@@ -1,7 +1,7 @@
-import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/shell/facts.ts";
+import { failureTolerance } from "../../../components/etcd/args/settings.ts";
+import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";
@@ -16,9 +16,9 @@ import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
 
 /** The script that has each function. */
 const SCRIPTS = {
-  become_only_manager: new URL("../../../components/swarm-cluster/alone.sh", import.meta.url),
-  rejoin_swarm: new URL("../../../components/swarm-cluster/rejoin.sh", import.meta.url),
-  leave_swarm: new URL("../../../components/swarm-cluster/membership.sh", import.meta.url),
+  become_only_manager: new URL("../../../components/swarm/cluster/alone.sh", import.meta.url),
+  rejoin_swarm: new URL("../../../components/swarm/cluster/rejoin.sh", import.meta.url),
+  leave_swarm: new URL("../../../components/swarm/cluster/membership.sh", import.meta.url),
 };
 /** The time limit of one call to such a function, before scaling by the host's slowness. */
 const NODE_MS = 240_000;

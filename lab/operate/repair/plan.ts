@@ -1,6 +1,6 @@
-import { isClusterLab } from "../../../components/host-path/hostPorts.ts";
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
+import { isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";

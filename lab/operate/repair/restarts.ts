@@ -1,5 +1,5 @@
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { hostId } from "../../../components/lib/util/nodeId.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { hostId } from "../../../components/internal/util/nodeId.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import {
   engineRestartAdvice,

@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
-import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
-import { objectName } from "../../../components/lib/util/identity.ts";
-import { hostId, parseNodeId } from "../../../components/lib/util/nodeId.ts";
+import { failureTolerance } from "../../../components/etcd/args/settings.ts";
+import { objectName } from "../../../components/internal/util/identity.ts";
+import { hostId, parseNodeId } from "../../../components/internal/util/nodeId.ts";
 import {
   managersOf,
   nodesOfAny,

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
+import { sh } from "../../../components/internal/util/shell.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 

@@ -1,5 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
 import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { parseJsonOrUndefined } from "../../hosts/readJson.ts";
 import { nameOf, recordedResources } from "./stackExport.ts";
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { errorTail } from "../../../components/lib/util/run.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { exportState, importState } from "../../recovery/stack.ts";

@@ -1,9 +1,9 @@
-import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
-import { recordedOutput } from "../../../components/shell/frame.ts";
-import { assignments, readScript } from "../../../components/shell/scriptText.ts";
+import { recordedOutput } from "../../../components/internal/shell/frame.ts";
+import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
+import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
+import { sh } from "../../../components/internal/util/shell.ts";
 import { renameProblem } from "../../../stacks/settings/renamed.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
@@ -22,7 +22,7 @@ import {
   type StackOptions,
 } from "./stackExport.ts";
 
-const SCRIPT = new URL("../../../components/engine-identity/identity.sh", import.meta.url);
+const SCRIPT = new URL("../../../components/host/identity/identity.sh", import.meta.url);
 
 /**
  * Maps each exit code of identity.sh, which compares the Docker engine with the one in the Pulumi

@@ -1,6 +1,6 @@
 import { historyOf, type Stored } from "../../../components/compose/plan/history.ts";
 import { PROJECT_TYPE } from "../../../components/compose/plan/resourceNames.ts";
-import { typeIn } from "../../../components/lib/util/urn.ts";
+import { typeIn } from "../../../components/internal/util/urn.ts";
 
 /** Returns the lines that name the data of Compose projects that a destroy keeps. */
 export function keptDataOf(state: readonly Stored[]): string[] {

@@ -1,5 +1,5 @@
-import { stackLabels } from "../../../components/lib/util/identity.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
+import { stackLabels } from "../../../components/internal/util/identity.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { lacksEngine } from "../../hosts/engineInfo.ts";
 import { LabError } from "../../hosts/errors.ts";

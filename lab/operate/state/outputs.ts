@@ -1,4 +1,4 @@
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { ProbeImages } from "../../../stacks/checks/fields.ts";
 import { lastOutputs, probeImagesIn } from "../../../stacks/settings/lastOutputs.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

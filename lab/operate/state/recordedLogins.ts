@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { dialLimits } from "../../../components/host-access/dialLimits.ts";
-import { sshOptions } from "../../../components/shell/sshOptions.ts";
+import { dialLimits } from "../../../components/host/access/dialLimits.ts";
+import { sshOptions } from "../../../components/internal/shell/sshOptions.ts";
 import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
 import { asSecret, revealed } from "../../recovery/secrets.ts";
 import { editState } from "./editState.ts";

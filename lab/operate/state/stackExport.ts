@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import * as z from "zod";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { HostAccess } from "../../../stacks/settings/access.ts";
 import { lastOutputs } from "../../../stacks/settings/lastOutputs.ts";
 import { backendFolder, stateFile } from "../../../toolchain/fileBackend.ts";

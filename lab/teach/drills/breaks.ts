@@ -1,5 +1,5 @@
-import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { type ShellWords, sh as shell } from "../../../components/lib/util/shell.ts";
+import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import { type ShellWords, sh as shell } from "../../../components/internal/util/shell.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";

@@ -1,5 +1,5 @@
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
-import { PORTS } from "../../../components/lib/util/ports.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
+import { PORTS } from "../../../components/internal/util/ports.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import {
   addressOf,

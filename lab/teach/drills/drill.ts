@@ -1,7 +1,7 @@
-import { distinctFindings, type Finding } from "../../../components/lib/util/finding.ts";
-import { hostId } from "../../../components/lib/util/nodeId.ts";
-import { errorTail } from "../../../components/lib/util/run.ts";
-import { readScript } from "../../../components/shell/scriptText.ts";
+import { readScript } from "../../../components/internal/shell/scriptText.ts";
+import { distinctFindings, type Finding } from "../../../components/internal/util/finding.ts";
+import { hostId } from "../../../components/internal/util/nodeId.ts";
+import { errorTail } from "../../../components/internal/util/run.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
 import { selectChecks } from "../../verify/checks/select.ts";

@@ -1,5 +1,5 @@
-import { objectName } from "../../../components/lib/util/identity.ts";
-import { hostId } from "../../../components/lib/util/nodeId.ts";
+import { objectName } from "../../../components/internal/util/identity.ts";
+import { hostId } from "../../../components/internal/util/nodeId.ts";
 import { hostOfSource, isHost, type Source, type Target } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";

@@ -3,8 +3,8 @@ import {
   problem,
   warning,
   withHostInFixes,
-} from "../../../components/lib/util/finding.ts";
-import { operands, sh } from "../../../components/lib/util/shell.ts";
+} from "../../../components/internal/util/finding.ts";
+import { operands, sh } from "../../../components/internal/util/shell.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";
 import { cableFaults } from "../../network/faults/cable.ts";

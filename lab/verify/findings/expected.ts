@@ -1,5 +1,5 @@
-import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
-import { nodeId } from "../../../components/lib/util/nodeId.ts";
+import { GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
+import { nodeId } from "../../../components/internal/util/nodeId.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
 import type { Container } from "../../hosts/containers.ts";

@@ -1,5 +1,9 @@
-import { distinctFindings, type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import {
+  distinctFindings,
+  type Finding,
+  problem,
+} from "../../../components/internal/util/finding.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
 import { hostOfSource, isHost, type Source } from "../../../stacks/checks/fields.ts";
 import type { Check, CheckOf } from "../../../stacks/checks/kinds.ts";
 import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";

@@ -1,10 +1,14 @@
-import { foreignRules } from "../../../components/firewall/foreignRules.ts";
-import { packetsBetween } from "../../../components/firewall/ways.ts";
-import { isClusterLab } from "../../../components/host-path/hostPorts.ts";
-import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
-import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
-import { operands, sh } from "../../../components/lib/util/shell.ts";
+import { foreignRules } from "../../../components/host/firewall/foreignRules.ts";
+import { packetsBetween } from "../../../components/host/firewall/ways.ts";
+import { isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import { GWBRIDGE, isEngineNetwork } from "../../../components/internal/util/dockerNames.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../components/internal/util/finding.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
+import { operands, sh } from "../../../components/internal/util/shell.ts";
 import { hostOfSource } from "../../../stacks/checks/fields.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";

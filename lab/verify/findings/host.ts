@@ -1,12 +1,12 @@
-import { failureTolerance } from "../../../components/etcd-cluster/settings.ts";
+import { failureTolerance } from "../../../components/etcd/args/settings.ts";
 import {
   type Finding,
   problem,
   skipped,
   withHostInFixes,
-} from "../../../components/lib/util/finding.ts";
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
-import { markAsPlaced, runOn, type Shell, sh } from "../../../components/lib/util/shell.ts";
+} from "../../../components/internal/util/finding.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
+import { markAsPlaced, runOn, type Shell, sh } from "../../../components/internal/util/shell.ts";
 import { clusterStore, lacksEngine } from "../../hosts/engineInfo.ts";
 import {
   engineRestartAdvice,

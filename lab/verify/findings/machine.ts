@@ -1,5 +1,5 @@
-import { type Finding, problem, skipped } from "../../../components/lib/util/finding.ts";
-import { markAsPlaced, sh } from "../../../components/lib/util/shell.ts";
+import { type Finding, problem, skipped } from "../../../components/internal/util/finding.ts";
+import { markAsPlaced, sh } from "../../../components/internal/util/shell.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
 
 const STATES: Readonly<Record<HostMachine["state"], string>> = {

@@ -1,5 +1,9 @@
-import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
-import { sh } from "../../../components/lib/util/shell.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../components/internal/util/finding.ts";
+import { sh } from "../../../components/internal/util/shell.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExec } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";

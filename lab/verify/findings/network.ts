@@ -1,5 +1,9 @@
-import { type Finding, problem, withHostInFixes } from "../../../components/lib/util/finding.ts";
-import { nodeId } from "../../../components/lib/util/nodeId.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../components/internal/util/finding.ts";
+import { nodeId } from "../../../components/internal/util/nodeId.ts";
 import { observe } from "../../hosts/observe.ts";
 import { driverOf } from "../../network/drivers/drivers.ts";
 import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";

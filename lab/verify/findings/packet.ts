@@ -1,13 +1,13 @@
-import { peerFaults } from "../../../components/firewall/peers.ts";
-import { HOST_PORTS, isClusterLab } from "../../../components/host-path/hostPorts.ts";
+import { peerFaults } from "../../../components/host/firewall/peers.ts";
+import { HOST_PORTS, isClusterLab } from "../../../components/host/path/hostPorts.ts";
 import {
   distinctFindings,
   type Finding,
   problem,
   withHostInFixes,
-} from "../../../components/lib/util/finding.ts";
-import { hostId } from "../../../components/lib/util/nodeId.ts";
-import { runOn, sh } from "../../../components/lib/util/shell.ts";
+} from "../../../components/internal/util/finding.ts";
+import { hostId } from "../../../components/internal/util/nodeId.ts";
+import { runOn, sh } from "../../../components/internal/util/shell.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../hosts/observe.ts";

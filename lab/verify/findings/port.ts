@@ -1,5 +1,5 @@
-import { type Finding, problem } from "../../../components/lib/util/finding.ts";
-import { hostId } from "../../../components/lib/util/nodeId.ts";
+import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { hostId } from "../../../components/internal/util/nodeId.ts";
 import { nameInTopology } from "../../hosts/containers.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { observe } from "../../hosts/observe.ts";

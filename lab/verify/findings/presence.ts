@@ -1,5 +1,5 @@
-import { stackLabels } from "../../../components/lib/util/identity.ts";
-import { hostId, nodeId } from "../../../components/lib/util/nodeId.ts";
+import { stackLabels } from "../../../components/internal/util/identity.ts";
+import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Container, containersWithLabels } from "../../hosts/containers.ts";
 import { isUp } from "../../hosts/interfaces.ts";

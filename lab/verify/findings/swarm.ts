@@ -1,5 +1,5 @@
-import { type Finding, problem, warning } from "../../../components/lib/util/finding.ts";
-import { markAsPlaced, type Shell, sh } from "../../../components/lib/util/shell.ts";
+import { type Finding, problem, warning } from "../../../components/internal/util/finding.ts";
+import { markAsPlaced, type Shell, sh } from "../../../components/internal/util/shell.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import {
   managersOf,

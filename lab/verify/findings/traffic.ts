@@ -1,7 +1,11 @@
 import pMap from "p-map";
-import { isAddress } from "../../../components/lib/cidr.ts";
-import { distinctFindings, type Finding, skipped } from "../../../components/lib/util/finding.ts";
-import { hostId, hostOf, nodeId } from "../../../components/lib/util/nodeId.ts";
+import { isAddress } from "../../../components/internal/util/cidr.ts";
+import {
+  distinctFindings,
+  type Finding,
+  skipped,
+} from "../../../components/internal/util/finding.ts";
+import { hostId, hostOf, nodeId } from "../../../components/internal/util/nodeId.ts";
 import {
   fromHost,
   hostOfSource,

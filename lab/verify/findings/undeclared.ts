@@ -1,6 +1,6 @@
-import { type Finding, warning } from "../../../components/lib/util/finding.ts";
-import { stackLabels } from "../../../components/lib/util/identity.ts";
-import { operands, sh } from "../../../components/lib/util/shell.ts";
+import { type Finding, warning } from "../../../components/internal/util/finding.ts";
+import { stackLabels } from "../../../components/internal/util/identity.ts";
+import { operands, sh } from "../../../components/internal/util/shell.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { containersWithLabels } from "../../hosts/containers.ts";
 import { filterByLabels } from "../../hosts/labels.ts";

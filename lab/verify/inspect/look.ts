@@ -1,5 +1,5 @@
-import { ownerOf, stackLabels } from "../../../components/lib/util/identity.ts";
-import { hostId } from "../../../components/lib/util/nodeId.ts";
+import { ownerOf, stackLabels } from "../../../components/internal/util/identity.ts";
+import { hostId } from "../../../components/internal/util/nodeId.ts";
 import { type Container, containersWithLabels } from "../../hosts/containers.ts";
 import { clusterStore, engineVersion, lacksEngine } from "../../hosts/engineInfo.ts";
 import { etcdMember, storeKeys } from "../../hosts/etcd.ts";

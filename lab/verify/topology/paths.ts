@@ -1,5 +1,5 @@
-import { overlap } from "../../../components/lib/cidr.ts";
-import { driverWithArticle, GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
+import { overlap } from "../../../components/internal/util/cidr.ts";
+import { driverWithArticle, GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from "./adjacency.ts";
 

@@ -9,7 +9,7 @@ import {
   expectationsIn,
   expectedPagesIn,
 } from "../../../components/compose/prove/expect/expectations.ts";
-import { ownerLabels } from "../../../components/lib/util/identity.ts";
+import { ownerLabels } from "../../../components/internal/util/identity.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Directions } from "../../environment/directions.ts";
 import type { Lab } from "../../environment/lab.ts";

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { expectSetting } from "../../../components/compose/prove/expect/schema.ts";
-import { expected, text } from "../../../components/lib/util/words.ts";
+import { expected, text } from "../../../components/internal/util/words.ts";
 import { LOCAL } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 

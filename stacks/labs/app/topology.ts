@@ -6,7 +6,7 @@ import type {
   PlannedNetwork,
   PlannedPort,
 } from "../../../components/compose/plan/types.ts";
-import { GWBRIDGE, isEngineNetwork } from "../../../components/lib/util/dockerNames.ts";
+import { GWBRIDGE, isEngineNetwork } from "../../../components/internal/util/dockerNames.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";
 import {

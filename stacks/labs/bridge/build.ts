@@ -1,6 +1,6 @@
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
-import { OutsideHost } from "../../../components/OutsideHost.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { interfaceName, ownerOf } from "../../../components/internal/util/identity.ts";
+import { OutsideHost } from "../../../components/network/OutsideHost.ts";
 import {
   attached,
   doesNotResolveCheck,

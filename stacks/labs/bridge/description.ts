@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { subBlock } from "../../../components/lib/cidr.ts";
-import { defaultSubnet } from "../../../components/lib/util/identity.ts";
+import { subBlock } from "../../../components/internal/util/cidr.ts";
+import { defaultSubnet } from "../../../components/internal/util/identity.ts";
 import { network, networkProblems, subnetSchema, withNetwork } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 

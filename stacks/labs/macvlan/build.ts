@@ -1,7 +1,7 @@
-import { parseCidr } from "../../../components/lib/cidr.ts";
-import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
-import { MacvlanNetwork } from "../../../components/MacvlanNetwork.ts";
-import { OutsideHost } from "../../../components/OutsideHost.ts";
+import { parseCidr } from "../../../components/internal/util/cidr.ts";
+import { interfaceName, ownerOf } from "../../../components/internal/util/identity.ts";
+import { MacvlanNetwork } from "../../../components/network/MacvlanNetwork.ts";
+import { OutsideHost } from "../../../components/network/OutsideHost.ts";
 import {
   driver,
   httpBodyCheck,

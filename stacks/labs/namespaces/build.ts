@@ -1,7 +1,7 @@
-import { withoutPrefix } from "../../../components/lib/cidr.ts";
-import { ownerOf } from "../../../components/lib/util/identity.ts";
-import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
-import { VethPair } from "../../../components/veth-pair/VethPair.ts";
+import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { NetworkNamespace } from "../../../components/network/NetworkNamespace.ts";
+import { VethPair } from "../../../components/network/VethPair.ts";
 import { interfaceAbsentCheck, interfaceUpCheck, ping } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";

@@ -1,12 +1,9 @@
-import { ClusterStoreEngine } from "../../../components/cluster-store-engine/ClusterStoreEngine.ts";
-import {
-  appendToChain,
-  engineChainKey,
-} from "../../../components/engine-access/dependencyChain.ts";
-import { lastHostAddress } from "../../../components/lib/cidr.ts";
-import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
-import { ownerOf } from "../../../components/lib/util/identity.ts";
-import { OverlayNetwork } from "../../../components/overlay-network/OverlayNetwork.ts";
+import { appendToChain, engineChainKey } from "../../../components/host/engine/dependencyChain.ts";
+import { lastHostAddress } from "../../../components/internal/util/cidr.ts";
+import { GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
+import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { ClusterStoreEngine } from "../../../components/overlay/ClusterStoreEngine.ts";
+import { OverlayNetwork } from "../../../components/overlay/OverlayNetwork.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import { BUILT_IN_NETWORKS, type Lab, TINY } from "../../environment/lab.ts";

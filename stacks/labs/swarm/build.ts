@@ -1,12 +1,12 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { REDIS, WEB } from "../../../components/hit-counter/services.ts";
-import { labelList } from "../../../components/lib/pulumi/labels.ts";
-import { GWBRIDGE } from "../../../components/lib/util/dockerNames.ts";
-import { ownerOf } from "../../../components/lib/util/identity.ts";
-import { SwarmCluster } from "../../../components/swarm-cluster/SwarmCluster.ts";
-import { SwarmNetwork } from "../../../components/swarm-network/SwarmNetwork.ts";
-import { SwarmService } from "../../../components/swarm-service/SwarmService.ts";
+import { REDIS, WEB } from "../../../components/container/hit-counter/services.ts";
+import { labelList } from "../../../components/internal/pulumi/labels.ts";
+import { GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
+import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { SwarmCluster } from "../../../components/swarm/SwarmCluster.ts";
+import { SwarmNetwork } from "../../../components/swarm/SwarmNetwork.ts";
+import { SwarmService } from "../../../components/swarm/SwarmService.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import {

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import type { PacketReport } from "../../../lab/commands/terminal/packets.ts";
 import { processes } from "../../../lab/hosts/processes.ts";
 import { eventually } from "../../support/assertions.ts";

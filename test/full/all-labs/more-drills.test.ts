@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import fc from "fast-check";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { readJournal } from "../../../lab/operate/state/journal.ts";
 import { DRILLS } from "../../../lab/teach/drills/catalogue.ts";
 import { faultScriptsOf, injectDrillFault } from "../../../lab/teach/drills/drill.ts";

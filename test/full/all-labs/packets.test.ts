@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
-import { SSH_CONTROL_PERSIST_SEC } from "../../../components/shell/sshOptions.ts";
+import { SSH_CONTROL_PERSIST_SEC } from "../../../components/internal/shell/sshOptions.ts";
 import { sharedEnvironment } from "../../support/environment/allLabs.ts";
 import { noticesEachCutOff } from "../../support/environment/cutOff.ts";
 import { labJson } from "../../support/environment/drills.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { objectName } from "../../../components/lib/util/identity.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { objectName } from "../../../components/internal/util/identity.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
 import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { naming } from "../../support/assertions.ts";

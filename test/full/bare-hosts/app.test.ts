@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { copyFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse } from "yaml";
-import { nodeId } from "../../../components/lib/util/nodeId.ts";
+import { nodeId } from "../../../components/internal/util/nodeId.ts";
 import type { Model } from "../../../lab/teach/picture/model.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";

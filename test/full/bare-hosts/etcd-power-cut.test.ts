@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { eventually, naming } from "../../support/assertions.ts";
 import { curl, etcdOnVms, FORCE_BY_HAND, UP, unitOf } from "../../support/etcd/onVms.ts";
 import { ETCD_VMS } from "../../support/vms/project.ts";

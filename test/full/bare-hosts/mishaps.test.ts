@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { quote } from "../../../components/lib/util/quote.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
 import { eventually } from "../../support/assertions.ts";
 import { GUIDE, QUICK_UP, shopOfSuite, suggested } from "../../support/hosts/runningShop.ts";
 import { writeSshConfig } from "../../support/hosts/templateProject.ts";

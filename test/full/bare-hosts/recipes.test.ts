@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { assignments } from "../../../components/shell/scriptText.ts";
+import { assignments } from "../../../components/internal/shell/scriptText.ts";
 import { RECIPES, type Recipe } from "../../support/guides.ts";
 import { authorizeKeysScript } from "../../support/hosts/colleague.ts";
 import { daily, QUICK_UP, shopOfSuite, variablesOf } from "../../support/hosts/runningShop.ts";

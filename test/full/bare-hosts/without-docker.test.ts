@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import type { Finding } from "../../../components/lib/util/finding.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
 import { backupsFolder } from "../../../lab/operate/backup/backupFile.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { messageOf, naming } from "../../support/assertions.ts";

@@ -12,8 +12,8 @@ import {
   SwarmCluster,
   type SwarmClusterArgs,
 } from "../../../components/index.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { labImage } from "../../../examples/shared/images.ts";
 import { naming } from "../../support/assertions.ts";
 import { writeProject } from "../../support/compose/projects.ts";
@@ -143,7 +143,7 @@ describe("a Compose project on machines that its own program creates", function 
   });
 
   it("encrypts a running overlay, or changes nothing if the kernel cannot", async () => {
-    const script = new URL("../../../components/host-script/kernelModule.sh", import.meta.url);
+    const script = new URL("../../../components/host/library/kernelModule.sh", import.meta.url);
     const esp = await on("node1", `${readFileSync(script, "utf8")}\nprint_module_state esp4`);
     files.push(writeProject({ networks: { default: { driver_opts: { encrypted: "" } } } }));
     const update = owner.up(ownerWith({})).finally(() => files.pop());

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
-import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
-import { PracticeNode } from "../../../components/practice-node/PracticeNode.ts";
-import { ServiceImage } from "../../../components/ServiceImage.ts";
-import { SshKey } from "../../../components/ssh-key/SshKey.ts";
+import { EtcdCluster } from "../../../components/etcd/EtcdCluster.ts";
+import { SshKey } from "../../../components/host/SshKey.ts";
+import { ServiceImage } from "../../../components/image/ServiceImage.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
+import { PracticeNode } from "../../../components/practice/PracticeNode.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import {
   type EtcdClient,

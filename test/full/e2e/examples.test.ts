@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { builtImage } from "../../../stacks/environment/images.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
 import { installPackage } from "../../support/package/built.ts";
@@ -65,7 +65,7 @@ describe("the OverlayNetwork doc example (practice nodes, etcd, engines, a netwo
     const [node, tiny] = await Promise.all([sourceHere("node"), sourceHere("tiny")]);
     image = JSON.stringify(tiny);
     text = changed(
-      exampleOf("overlay-network/OverlayNetwork.ts"),
+      exampleOf("overlay/OverlayNetwork.ts"),
       ['dockernet.packagedImage("node")', JSON.stringify(node)],
       ['dockernet.packagedImage("box")', image],
       ['networkName: "lan"', `networkName: "${name}"`],
@@ -138,7 +138,7 @@ describe("the SwarmService doc example on a practice node, as CommonJS installed
       const here = new dockernet.ServiceImage("nginx", { source: ${JSON.stringify(nginx)} }).imageId;
       const { imageId: image } = new dockernet.ImageCopy("nginx", { image: here, host: manager });`;
     const example = changed(
-      exampleOf("swarm-service/SwarmService.ts"),
+      exampleOf("swarm/SwarmService.ts"),
       ['const manager = { kind: "ssh", connection } as const;\n', ""],
       ["10.0.0.11", `${block}11`],
       ['image: "nginx:1.30-alpine"', "image"],

@@ -8,8 +8,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { type CommandFailure, run } from "../../../components/lib/util/run.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { type CommandFailure, run } from "../../../components/internal/util/run.ts";
 import { CHECKOUT_DATA_FOLDER } from "../../../toolchain/environment.ts";
 import { stateFile } from "../../../toolchain/fileBackend.ts";
 import { naming } from "../../support/assertions.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
 import { bringImages } from "../../support/images/bring.ts";

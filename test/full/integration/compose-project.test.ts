@@ -3,7 +3,7 @@ import { randomInt } from "node:crypto";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ComposeProject, type ComposeProjectArgs } from "../../../components/index.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { comparableContainers, comparableNetworks } from "../../support/compose/comparable.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostAddress } from "../../../components/lib/cidr.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { assertOnlyPreviewedChanges, describeModel } from "../../support/container/model.ts";
 import { makeRig, type Program, type Rig } from "../../support/container/rig.ts";
 import { workshop } from "../../support/workshop.ts";

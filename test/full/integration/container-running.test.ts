@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Container } from "../../../components/Container.ts";
+import { Container } from "../../../components/container/Container.ts";
 import { naming } from "../../support/assertions.ts";
 import { IMAGES, makeRig, type Program, type Rig, released } from "../../support/container/rig.ts";
 import { retained, version } from "../../support/container/steps.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { defaultPort } from "../../../components/lib/util/identity.ts";
+import { defaultPort } from "../../../components/internal/util/identity.ts";
 import { naming } from "../../support/assertions.ts";
 import { describeRepairs } from "../../support/container/repairs.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "../../support/container/rig.ts";

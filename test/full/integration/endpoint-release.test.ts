@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as docker from "@pulumi/docker";
-import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
-import { EndpointRelease } from "../../../components/endpoint-release/EndpointRelease.ts";
-import { labelList } from "../../../components/lib/pulumi/labels.ts";
-import { defaultSubnet } from "../../../components/lib/util/identity.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { labelList } from "../../../components/internal/pulumi/labels.ts";
+import { defaultSubnet } from "../../../components/internal/util/identity.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
+import { EndpointRelease } from "../../../components/overlay/EndpointRelease.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { imagesFrom } from "../../support/images/origin.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { chmodSync, copyFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { dropPolicyFindings } from "../../../components/firewall/foreignRules.ts";
-import { readFirewall } from "../../../components/firewall/read.ts";
-import { readFacts } from "../../../components/shell/facts.ts";
+import { dropPolicyFindings } from "../../../components/host/firewall/foreignRules.ts";
+import { readFirewall } from "../../../components/host/firewall/read.ts";
+import { readFacts } from "../../../components/internal/shell/facts.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
 import { VPN, WITH_CHECKED_ADVICE } from "../../support/explain/advice.ts";
 import { type Cause, NO_TABLE, nft } from "../../support/explain/causes.ts";
@@ -117,7 +117,7 @@ describe("the dockernet command, bundled into one file for copying to a server",
   it("has a doctor fix for a forward chain with a drop policy that allows outbound container traffic but no inbound traffic", async () => {
     const policies = async () =>
       dropPolicyFindings(
-        readFirewall(readFacts(await fixture.sh(". components/firewall/read.sh; firewall"))) ??
+        readFirewall(readFacts(await fixture.sh(". components/host/firewall/read.sh; firewall"))) ??
           assert.fail(),
         {},
       );

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { local } from "@pulumi/command";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { HostScript, type SshHost } from "../../../components/host-script/HostScript.ts";
+import { HostScript, type SshHost } from "../../../components/host/HostScript.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually, messageOf, naming } from "../../support/assertions.ts";
 import { previewChanges } from "../../support/environment/drift.ts";
@@ -19,7 +19,7 @@ import type { TestStack } from "../../support/stacks/stack.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
 const FILE = new URL("../../support/hosts/file.sh", import.meta.url);
-const GENERATE = new URL("../../../components/ssh-key/generate.sh", import.meta.url);
+const GENERATE = new URL("../../../components/host/key/generate.sh", import.meta.url);
 
 describe("HostScript's connection to its host", function () {
   this.timeout(120_000);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { interfaceName, ownerOf } from "../../../components/lib/util/identity.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { interfaceName, ownerOf } from "../../../components/internal/util/identity.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { explain, explainBetweenObjects } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";

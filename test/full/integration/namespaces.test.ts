@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../../components/lib/util/run.ts";
-import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
-import { readScript } from "../../../components/shell/scriptText.ts";
-import { VethPair } from "../../../components/veth-pair/VethPair.ts";
+import { readScript } from "../../../components/internal/shell/scriptText.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { NetworkNamespace } from "../../../components/network/NetworkNamespace.ts";
+import { VethPair } from "../../../components/network/VethPair.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import {
@@ -240,7 +240,7 @@ describe("NetworkNamespace and VethPair in a user's own program", function () {
 
   it("refuse to run `down` as a non-root user, and keep the namespace", async () => {
     const script = readScript(
-      new URL("../../../components/network-namespace/namespace.sh", import.meta.url),
+      new URL("../../../components/network/scripts/namespace.sh", import.meta.url),
     );
     const nobody = ["--reuid", "65534", "--clear-groups", "sh", "-c"];
     const down = run("setpriv", [...nobody, `NAME=${left} OWNER=${left}\n${script}\ndown`]);

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { type Archive, cliArchive, providerArchive } from "../../../toolchain/downloads.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";
@@ -65,7 +65,7 @@ describe("npm start with an empty home folder, behind a proxy, using a local dow
     for (const [index, name] of ["debian", "nginx", "redis"].entries()) {
       const file = join(
         clone.folder,
-        name === "debian" ? "components/packagedImage.ts" : "stacks/environment/images.ts",
+        name === "debian" ? "components/image/packagedImage.ts" : "stacks/environment/images.ts",
       );
       writeFileSync(
         file,

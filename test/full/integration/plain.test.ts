@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { makeClone } from "../../support/clone.ts";
 import { conclusivePreview } from "../../support/stacks/previews.ts";

@@ -7,7 +7,7 @@ import {
   type ContainerArgs,
   Reachability,
 } from "../../../components/index.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";
 import { naming } from "../../support/assertions.ts";

@@ -12,8 +12,8 @@ import {
 import { hostname } from "node:os";
 import { delimiter, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { DEFAULT_ENGINE } from "../../../components/lib/util/dockerNames.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { filterByLabels } from "../../../lab/hosts/labels.ts";
 import { orphans, processes } from "../../../lab/hosts/processes.ts";
 import { localHostSession } from "../../../lab/hosts/sessions.ts";

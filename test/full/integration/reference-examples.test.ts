@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { type ExampleProgram, writeExamples } from "../../support/package/examples.ts";

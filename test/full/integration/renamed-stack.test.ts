@@ -3,7 +3,7 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { Stack } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork, Container, HitCounter, ServiceImage } from "../../../components/index.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { plainStack } from "../../support/stacks/inlineStack.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
 import { copyCheckout } from "../../support/clone.ts";
@@ -20,10 +20,10 @@ const LIBRARIES = Object.keys(manifest.dependencies).map(
 
 /**
  * Test files, each with phrases from the titles of the tests to run. The empty phrase selects the
- * whole file. Together, the selected tests use everything in components/lib/pulumi/sdk.ts.
+ * whole file. Together, the selected tests use everything in components/internal/pulumi/sdk.ts.
  */
 const TESTS = {
-  "test/unit/components/lib/pulumi/sdk.test.ts": [""],
+  "test/unit/components/internal/pulumi/sdk.test.ts": [""],
   "test/gate/container-data.test.ts": ["saved plan", "cannot be made"],
   "test/full/integration/container-steps.test.ts": [
     "as an output",

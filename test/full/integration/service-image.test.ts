@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Container } from "../../../components/Container.ts";
-import { run } from "../../../components/lib/util/run.ts";
-import { ServiceImage } from "../../../components/ServiceImage.ts";
-import type { BuiltImage } from "../../../components/service-image/builtImage.ts";
+import { Container } from "../../../components/container/Container.ts";
+import { ServiceImage } from "../../../components/image/ServiceImage.ts";
+import type { BuiltImage } from "../../../components/image/service/builtImage.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { imagesFrom } from "../../support/images/origin.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { settingsOf } from "../../../lab/operate/state/environments.ts";
 import { parseSettingsFile, readSettingsFile } from "../../../lab/operate/state/settingsFile.ts";
 import { parseStackConfig, stackConfigArguments } from "../../../lab/operate/state/stackConfig.ts";

@@ -4,12 +4,15 @@ import { join } from "node:path";
 import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { BridgeNetwork, type BridgeNetworkArgs } from "../../../components/BridgeNetwork.ts";
-import { Container } from "../../../components/Container.ts";
-import { CONTAINER_TYPE } from "../../../components/container/context.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
-import { NETWORK_TYPE } from "../../../components/network/declareNetwork.ts";
+import { Container } from "../../../components/container/Container.ts";
+import { CONTAINER_TYPE } from "../../../components/container/declare/context.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import {
+  BridgeNetwork,
+  type BridgeNetworkArgs,
+} from "../../../components/network/BridgeNetwork.ts";
+import { NETWORK_TYPE } from "../../../components/network/docker/declareNetwork.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "../../support/container/rig.ts";

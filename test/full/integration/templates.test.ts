@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { tarballOf } from "../../support/hosts/templateProject.ts";
 import { installStock, NEWEST } from "../../support/stock.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { imagesFrom } from "../../support/images/origin.ts";
 import { workshop } from "../../support/workshop.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import type { SshHost } from "../../../components/host-script/HostScript.ts";
-import { ImageCopy } from "../../../components/image-copy/ImageCopy.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import type { SshHost } from "../../../components/host/HostScript.ts";
+import { ImageCopy } from "../../../components/image/ImageCopy.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { ALL_IMAGES, itSharesImages } from "../../support/hosts/imageOwners.ts";
 import { sharedHosts, shop } from "../../support/hosts/ownHosts.ts";
 import { containerOf } from "../../support/hosts/practiceNodes.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import type { Finding } from "../../../components/lib/util/finding.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { CI_JOBS } from "../../support/guides.ts";
 import {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { localHostSession } from "../../../lab/hosts/sessions.ts";
 import { liveModel } from "../../../lab/teach/picture/liveModel.ts";
 import type { Model } from "../../../lab/teach/picture/model.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { explain, explainBetweenObjects } from "../../../lab/commands/explain/explain.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";

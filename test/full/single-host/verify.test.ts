@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { Parser } from "tap-parser";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { isAsExpected, type Pair, reachMatrix } from "../../../lab/commands/verify/matrix.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../../support/assertions.ts";

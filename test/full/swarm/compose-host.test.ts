@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { chmodSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { itBuildsTheRightImages } from "../../support/compose/builds.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";

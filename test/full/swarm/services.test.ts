@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { NODES, runOn } from "../../support/environment/onNode.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { settingsOf } from "../../../lab/operate/state/environments.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

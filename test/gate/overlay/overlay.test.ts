@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
 import { inspectTables } from "../../../lab/commands/terminal/inspectTables.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { readableKey } from "../../../lab/hosts/etcd/keys.ts";
 import { backupsFolder, readBackup } from "../../../lab/operate/backup/backupFile.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

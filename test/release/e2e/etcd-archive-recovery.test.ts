@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { EtcdCluster } from "../../../components/etcd-cluster/EtcdCluster.ts";
-import type { EtcdArchive } from "../../../components/etcd-cluster/settings.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import type { EtcdArchive } from "../../../components/etcd/args/settings.ts";
+import { EtcdCluster } from "../../../components/etcd/EtcdCluster.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { eventually, messageOf } from "../../support/assertions.ts";
 import { packEtcd, serveArchives } from "../../support/etcd/archive.ts";
 import { folderOf, unitOf } from "../../support/etcd/onVms.ts";

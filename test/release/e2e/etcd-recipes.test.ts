@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../../support/assertions.ts";
 import {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { EtcdCluster, type EtcdClusterArgs } from "../../../components/etcd-cluster/EtcdCluster.ts";
-import type { EtcdArchive, EtcdPackage } from "../../../components/etcd-cluster/settings.ts";
-import type { Host } from "../../../components/host-script/HostScript.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
+import type { EtcdArchive, EtcdPackage } from "../../../components/etcd/args/settings.ts";
+import { EtcdCluster, type EtcdClusterArgs } from "../../../components/etcd/EtcdCluster.ts";
+import type { Host } from "../../../components/host/HostScript.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { messageOf } from "../../support/assertions.ts";
 import { type PackedEtcd, packEtcd, serveArchives } from "../../support/etcd/archive.ts";
 import {

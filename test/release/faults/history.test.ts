@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { build, goProgramNamed } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../../support/assertions.ts";

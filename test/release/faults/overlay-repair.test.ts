@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { basename } from "node:path";
-import { defaultSubnet } from "../../../components/lib/util/identity.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { defaultSubnet } from "../../../components/internal/util/identity.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import type { CheckResult } from "../../../lab/verify/checks/verify.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../../support/assertions.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { containerOf, firewall, on } from "../../support/environment/onNode.ts";
 import { type Fault, survives } from "../../support/environment/survives.ts";

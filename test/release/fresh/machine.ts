@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
-import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { CAPABILITIES } from "../../../components/practice/PracticeNode.ts";
 import { builtBinaryPath, goProgramNamed } from "../../../offline/build.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";

@@ -11,9 +11,9 @@ import {
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { defaultPort, defaultSubnet } from "../../../components/lib/util/identity.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { defaultPort, defaultSubnet } from "../../../components/internal/util/identity.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { installPackage } from "../../support/package/built.ts";
 import { sourceHere } from "../../support/package/examples.ts";

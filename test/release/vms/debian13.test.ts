@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { EMULATED_SLOWNESS } from "../../../components/practice-vm/defaults.ts";
+import { EMULATED_SLOWNESS } from "../../../components/practice/vm/defaults.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { identityOf } from "../../../lab/verify/declared/ours.ts";
 import { vmInterface, vmName } from "../../../stacks/environment/unlabelled.ts";

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { quote } from "../../../components/lib/util/quote.ts";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { build, type GoProgram } from "../../../offline/build.ts";
 import { cacheFolder } from "../../../toolchain/cache.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import * as z from "zod";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { PRESETS } from "../../../stacks/settings/presets.ts";

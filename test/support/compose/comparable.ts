@@ -1,5 +1,5 @@
 import { canonicalAddress } from "../../../components/compose/model/subnets.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 
 // Normalizes the output of `docker inspect`, so that tests can compare a project that Compose
 // started with the same project deployed by `ComposeProject`. The known differences, listed in

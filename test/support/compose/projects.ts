@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { stringify } from "yaml";
 import { readProject } from "../../../components/compose/read/readProject.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { presentCompose } from "../../../toolchain/compose.ts";
 import { which } from "../../../toolchain/run.ts";
 import { scratchFolder } from "../workshop.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { randomInt, randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { eventually, naming } from "../assertions.ts";
 import { buildTestImage } from "../images/build.ts";
 import { scratchFolder, uniqueName } from "../workshop.ts";

@@ -12,8 +12,8 @@ import type {
 import type { Project } from "../../../components/compose/read/readProject.ts";
 import { reviewPlan } from "../../../components/compose/review/review.ts";
 import type { FileFacts, Survey } from "../../../components/compose/review/types.ts";
-import type { InspectedContainer } from "../../../components/lib/util/inspected.ts";
-import { childUrn } from "../../../components/lib/util/urn.ts";
+import type { InspectedContainer } from "../../../components/internal/util/inspected.ts";
+import { childUrn } from "../../../components/internal/util/urn.ts";
 
 // Simulates the Pulumi state and the engine that a deploy leaves, for tests of the pure review.
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { local } from "@pulumi/command";
 import fc from "fast-check";
-import type { ContainerArgs } from "../../../components/Container.ts";
-import { CONTAINER_TYPE } from "../../../components/container/context.ts";
+import type { ContainerArgs } from "../../../components/container/Container.ts";
+import { CONTAINER_TYPE } from "../../../components/container/declare/context.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
 import { addOptionsToType, retained } from "./steps.ts";
 import { SHARED, VALUES } from "./values.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Container } from "../../../components/Container.ts";
+import { Container } from "../../../components/container/Container.ts";
 import { MISSING_STEPS } from "../../../lab/operate/state/pulumi.ts";
 import { naming } from "../assertions.ts";
 import { workshop } from "../workshop.ts";

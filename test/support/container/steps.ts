@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { CONTAINER_TYPE } from "../../../components/container/context.ts";
-import { dataVolume } from "../../../components/data-volume/dataVolume.ts";
-import { defaultPort } from "../../../components/lib/util/identity.ts";
+import { CONTAINER_TYPE } from "../../../components/container/declare/context.ts";
+import { dataVolume } from "../../../components/container/volume/dataVolume.ts";
+import { defaultPort } from "../../../components/internal/util/identity.ts";
 import { naming } from "../assertions.ts";
 import { scratchFolder } from "../workshop.ts";
 import { type EngineKind, IMAGES, makeRig, type Program, type Rig } from "./rig.ts";

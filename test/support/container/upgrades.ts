@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { Container, type ContainerArgs } from "../../../components/Container.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
+import { Container, type ContainerArgs } from "../../../components/container/Container.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { naming } from "../assertions.ts";
 import { RELEASES } from "../released/releases.ts";
 import { workshop } from "../workshop.ts";

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ContainerArgs } from "../../../components/Container.ts";
+import type { ContainerArgs } from "../../../components/container/Container.ts";
 import { scratchFolder, uniqueName } from "../workshop.ts";
 import { IMAGES } from "./rig.ts";
 

@@ -1,6 +1,6 @@
 import pMap from "p-map";
-import { distinctFindings, type Finding } from "../../../components/lib/util/finding.ts";
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import { distinctFindings, type Finding } from "../../../components/internal/util/finding.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
 import type { Outputs } from "../../../lab/verify/declared/outputs.ts";
 import {
   contextOf,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { EngineEvent, PreviewOptions } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../../components/lib/util/run.ts";
-import { nameIn } from "../../../components/lib/util/urn.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { nameIn } from "../../../components/internal/util/urn.ts";
 import { eventually, messageOf } from "../assertions.ts";
 import { conclusivePreview, unchanged } from "../stacks/previews.ts";
 import type { TestStack } from "../stacks/stack.ts";

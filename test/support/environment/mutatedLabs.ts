@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { verify } from "../../../lab/verify/checks/verify.ts";
 import { eventually } from "../assertions.ts";
 import { type Environment, failures } from "./environment.ts";

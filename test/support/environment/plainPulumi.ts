@@ -1,4 +1,4 @@
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import type { Environment } from "./environment.ts";
 

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # The script that wrote the rosters in released states. Tests compare
-# components/etcd-cluster/rosterRules.ts with it.
+# components/etcd/members/rosterRules.ts with it.
 #
 # The current and former members of an etcd cluster, kept in the state: a new member asks all of
 # them for the running cluster. Prints `exists yes` if the cluster may be alive, `exists no` if it

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { bringImages } from "../images/bring.ts";
 import { serveFiles } from "../serveFiles.ts";
 import { scratchFolder } from "../workshop.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
-import { CAPABILITIES } from "../../../components/practice-node/PracticeNode.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { CAPABILITIES } from "../../../components/practice/PracticeNode.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../assertions.ts";

@@ -13,8 +13,8 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
-import { quote } from "../../../components/lib/util/quote.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { presentCli } from "../../../toolchain/cli.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";

@@ -1,13 +1,21 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
-import { PROBE_MARK } from "../../../components/host-script/probe.ts";
-import { quote } from "../../../components/lib/util/quote.ts";
-import { nameIn } from "../../../components/lib/util/urn.ts";
-import { onMachine } from "../../../components/machines/knock.ts";
-import { machineOf, type Recorded, variablesOf } from "../../../components/machines/recorded.ts";
-import { readFacts } from "../../../components/shell/facts.ts";
-import { LOCAL_SHELL, runScript, type ScriptShell } from "../../../components/shell/hostShell.ts";
-import { assignments, readScript } from "../../../components/shell/scriptText.ts";
+import { onMachine } from "../../../components/host/machines/knock.ts";
+import {
+  machineOf,
+  type Recorded,
+  variablesOf,
+} from "../../../components/host/machines/recorded.ts";
+import { PROBE_MARK } from "../../../components/host/script/probe.ts";
+import { readFacts } from "../../../components/internal/shell/facts.ts";
+import {
+  LOCAL_SHELL,
+  runScript,
+  type ScriptShell,
+} from "../../../components/internal/shell/hostShell.ts";
+import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
+import { nameIn } from "../../../components/internal/util/urn.ts";
 import { inPlain } from "../../../lab/recovery/state.ts";
 import type { TestStack } from "../stacks/stack.ts";
 

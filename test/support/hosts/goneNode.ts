@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runRecoverAndAssert } from "../environment/labCommand.ts";
 import { unchanged } from "../stacks/previews.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { HostImage, type HostImageArgs } from "../../../components/host-image/HostImage.ts";
-import type { SshHost } from "../../../components/host-script/HostScript.ts";
+import type { SshHost } from "../../../components/host/HostScript.ts";
+import { HostImage, type HostImageArgs } from "../../../components/image/HostImage.ts";
 import { naming } from "../assertions.ts";
 import type { HostRegistry } from "../online/hostRegistry.ts";
 import { inlineStack } from "../stacks/inlineStack.ts";

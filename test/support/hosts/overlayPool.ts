@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 
 const SWARM_POOL = "10.20.0.0/16";
 const DROP_RULE = ["PREROUTING", "--destination", SWARM_POOL, "--jump", "DROP"];

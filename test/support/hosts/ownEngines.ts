@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Finding } from "../../../components/lib/util/finding.ts";
+import type { Finding } from "../../../components/internal/util/finding.ts";
 import { settingsAfter } from "../advice.ts";
 import { uniqueName } from "../workshop.ts";
 import { makeUser, readmeSettings, rebootAndVerify, startAndVisit, visit } from "./application.ts";

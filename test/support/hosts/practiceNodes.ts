@@ -1,10 +1,10 @@
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
-import { PracticeNode } from "../../../components/practice-node/PracticeNode.ts";
-import { ServiceImage } from "../../../components/ServiceImage.ts";
-import { SshKey } from "../../../components/ssh-key/SshKey.ts";
+import { SshKey } from "../../../components/host/SshKey.ts";
+import { ServiceImage } from "../../../components/image/ServiceImage.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
+import { PracticeNode } from "../../../components/practice/PracticeNode.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { imagesFrom } from "../images/origin.ts";
 import { inlineStack } from "../stacks/inlineStack.ts";

@@ -1,5 +1,5 @@
-import { hostAddress } from "../../../components/lib/cidr.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { hostAddress } from "../../../components/internal/util/cidr.ts";
+import { run } from "../../../components/internal/util/run.ts";
 
 /**
  * How a cloud gives a VM its public address.

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { assignments } from "../../../components/shell/scriptText.ts";
+import { assignments } from "../../../components/internal/shell/scriptText.ts";
 import { blocksOfGuide } from "../guides.ts";
 import { visit } from "./application.ts";
 import { type BareHosts, bareHostsOfSuite } from "./bareHosts.ts";

@@ -1,7 +1,7 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { quote } from "../../../components/lib/util/quote.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { buildPackage } from "../../../toolchain/package/build.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
 import { buildTestImage } from "../images/build.ts";

@@ -1,4 +1,4 @@
-import { ServiceImage } from "../../../components/ServiceImage.ts";
+import { ServiceImage } from "../../../components/image/ServiceImage.ts";
 import type { ServiceName } from "../../../stacks/environment/images.ts";
 import { sourceHere } from "../package/examples.ts";
 import { inlineStack } from "../stacks/inlineStack.ts";

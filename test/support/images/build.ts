@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { imagesFrom } from "./origin.ts";
 

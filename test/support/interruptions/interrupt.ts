@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { run } from "../../../components/lib/util/run.ts";
-import { nameIn } from "../../../components/lib/util/urn.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { nameIn } from "../../../components/internal/util/urn.ts";
 import type { VmProject } from "../vms/project.ts";
 import { type Change, type OnChange, proxyProviders } from "./providerProxy.ts";
 

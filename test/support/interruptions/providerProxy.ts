@@ -5,7 +5,7 @@ import http2 from "node:http2";
 import type { AddressInfo, Server } from "node:net";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { quote } from "../../../components/lib/util/quote.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
 import { providerPrograms } from "../../../toolchain/plugins.ts";
 import { scratchFolder } from "../workshop.ts";
 

@@ -1,4 +1,4 @@
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 
 /**
  * A script that prints a removal command for each object that a lesson creates by hand. The script

@@ -6,8 +6,8 @@ import {
   defaultSubnet,
   type Identity,
   objectName,
-} from "../../../components/lib/util/identity.ts";
-import { quote } from "../../../components/lib/util/quote.ts";
+} from "../../../components/internal/util/identity.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
 import { rerunLesson } from "../../../docgen/lessons.ts";
 import { withTerminal } from "../../../docgen/terminal.ts";
 import { localHostSession } from "../../../lab/hosts/sessions.ts";

@@ -3,7 +3,7 @@ import {
   defaultSubnet,
   type Identity,
   objectName,
-} from "../../../components/lib/util/identity.ts";
+} from "../../../components/internal/util/identity.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 
 /**

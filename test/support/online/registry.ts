@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import type { RequestListener } from "node:http";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 
 const MANIFEST = "application/vnd.docker.distribution.manifest.v2+json";
 

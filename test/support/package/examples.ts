@@ -6,7 +6,7 @@ import {
   defaultSubnet,
   type Identity,
   interfaceName,
-} from "../../../components/lib/util/identity.ts";
+} from "../../../components/internal/util/identity.ts";
 import { componentsOf, publicApi } from "../../../docgen/api.ts";
 import { imageSource, type ServiceName } from "../../../stacks/environment/images.ts";
 import { imageOrigin } from "../../../toolchain/baseImage.ts";

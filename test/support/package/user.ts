@@ -1,8 +1,8 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { LocalWorkspace } from "@pulumi/pulumi/automation/index.js";
-import { defaultPort, defaultSubnet } from "../../../components/lib/util/identity.ts";
-import { run } from "../../../components/lib/util/run.ts";
+import { defaultPort, defaultSubnet } from "../../../components/internal/util/identity.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { type TestStack, testStack } from "../stacks/stack.ts";
 import { objectsNamedLike, scratchFolder, uniqueName } from "../workshop.ts";
 import { sourceHere } from "./examples.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { errorTail, run } from "../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { GO_COMPILER_FLAGS } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";

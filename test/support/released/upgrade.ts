@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { defaultPort, defaultSubnet } from "../../../components/lib/util/identity.ts";
-import { run } from "../../../components/lib/util/run.ts";
-import { nameIn } from "../../../components/lib/util/urn.ts";
+import { defaultPort, defaultSubnet } from "../../../components/internal/util/identity.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { nameIn } from "../../../components/internal/util/urn.ts";
 import { assertSameData } from "../etcd/sameData.ts";
 import { PROCESS_IDS } from "../hosts/processes.ts";
 import { conclusivePreview } from "../stacks/previews.ts";

@@ -2,11 +2,8 @@ import { readFileSync } from "node:fs";
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { SshHost } from "../../../components/host-script/HostScript.ts";
-import {
-  SwarmService,
-  type SwarmServiceArgs,
-} from "../../../components/swarm-service/SwarmService.ts";
+import type { SshHost } from "../../../components/host/HostScript.ts";
+import { SwarmService, type SwarmServiceArgs } from "../../../components/swarm/SwarmService.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { inlineStack } from "./inlineStack.ts";

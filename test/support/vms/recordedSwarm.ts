@@ -1,4 +1,4 @@
-import { assignments } from "../../../components/shell/scriptText.ts";
+import { assignments } from "../../../components/internal/shell/scriptText.ts";
 import type { StateResource } from "../../../lab/recovery/state.ts";
 
 const SWARM = "urn:pulumi:production::shop::dockernet:index:SwarmCluster";

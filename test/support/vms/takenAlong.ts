@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nameIn } from "../../../components/lib/util/urn.ts";
+import { nameIn } from "../../../components/internal/util/urn.ts";
 import { referenceTo, type StateResource } from "../../../lab/recovery/state.ts";
 
 // Predicts from a state's recorded dependencies what Pulumi deletes before it deletes a resource in

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { median, report } from "../../../bench/compare.ts";
 import { stackFile } from "../../../bench/swarm/workload.ts";
-import { type ResolvedServiceArgs, serviceParts } from "../../../components/swarm-service/spec.ts";
+import { type ResolvedServiceArgs, serviceParts } from "../../../components/swarm/service/spec.ts";
 
 describe("the benchmark report", () => {
   it("computes the median of an odd or even number of values, and undefined for no values", () => {

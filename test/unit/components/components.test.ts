@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
-import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
-import { Container } from "../../../components/Container.ts";
-import { healthProbe } from "../../../components/container/healthProbes.ts";
-import { EndpointRelease } from "../../../components/endpoint-release/EndpointRelease.ts";
-import { HitCounter } from "../../../components/HitCounter.ts";
-import { HostScript } from "../../../components/host-script/HostScript.ts";
-import { MacvlanNetwork } from "../../../components/MacvlanNetwork.ts";
-import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
-import { ServiceImage } from "../../../components/ServiceImage.ts";
-import { VethPair } from "../../../components/veth-pair/VethPair.ts";
+import { healthProbe } from "../../../components/container/args/healthProbes.ts";
+import { Container } from "../../../components/container/Container.ts";
+import { HitCounter } from "../../../components/container/HitCounter.ts";
+import { HostScript } from "../../../components/host/HostScript.ts";
+import { ServiceImage } from "../../../components/image/ServiceImage.ts";
+import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
+import { MacvlanNetwork } from "../../../components/network/MacvlanNetwork.ts";
+import { NetworkNamespace } from "../../../components/network/NetworkNamespace.ts";
+import { VethPair } from "../../../components/network/VethPair.ts";
+import { EndpointRelease } from "../../../components/overlay/EndpointRelease.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled } from "../mocks.ts";
 
 const COMMAND = "command:local:Command";
@@ -283,7 +283,7 @@ describe("components", () => {
     assert.deepEqual(inputsOf(seen, "docker:index/volume:Volume", "hits-hits").name, "redis-hits");
   });
 
-  const script = new URL("../../../components/network-namespace/namespace.sh", import.meta.url);
+  const script = new URL("../../../components/network/scripts/namespace.sh", import.meta.url);
 
   it("HostScript sends the variables and the script on stdin, not on the command line", async () => {
     const variables = { B: "it's", A: pulumi.output("$(1)") };

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { withVerbs } from "../../../components/host-script/verbs.ts";
-import { assignments, readScript } from "../../../components/shell/scriptText.ts";
+import { withVerbs } from "../../../components/host/script/verbs.ts";
+import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { fakePrograms } from "../fakes.ts";
 
@@ -50,13 +50,13 @@ describe("host scripts that query a Docker engine", () => {
 
   const LABELS = "dockernet.project=dockernet\ndockernet.stack=practice";
   const FORGETS: readonly (readonly [string, Record<string, string>])[] = [
-    ["linked-container/linked.sh", { NAME: "client", LABELS }],
-    ["endpoint-release/release.sh", { NETWORK: "many", LABEL: "a=b" }],
-    ["image-copy/keep.sh", { IMAGE: "sha256:0" }],
-    ["overlay-network/network.sh", { NAME: "demo", SUBNET: "10.10.0.0/24", LABELS }],
-    ["swarm-network/network.sh", { NAME: "demo", LABELS }],
-    ["swarm-service/service.sh", { NAME: "web", OWNER: MINE }],
-    ["swarm-cluster/node.sh", { OWNER: MINE }],
+    ["container/linked/linked.sh", { NAME: "client", LABELS }],
+    ["overlay/endpoint/release.sh", { NETWORK: "many", LABEL: "a=b" }],
+    ["image/copy/keep.sh", { IMAGE: "sha256:0" }],
+    ["overlay/network/network.sh", { NAME: "demo", SUBNET: "10.10.0.0/24", LABELS }],
+    ["swarm/network/network.sh", { NAME: "demo", LABELS }],
+    ["swarm/service/service.sh", { NAME: "web", OWNER: MINE }],
+    ["swarm/cluster/node.sh", { OWNER: MINE }],
   ];
   /** A fake `docker` for an engine without objects. `inspect` fails with the message `$WORDS`. */
   const EMPTY = `case "$*" in
@@ -89,7 +89,7 @@ describe("host scripts that query a Docker engine", () => {
     ] as const;
     for (const [docker, code] of ENGINES) {
       const { status, changed } = run(
-        "data-volume/free.sh",
+        "container/volume/free.sh",
         "up",
         { NAME: "hits", OWNER: MINE, CONTAINER: "redis" },
         { docker },
@@ -127,7 +127,7 @@ describe("host scripts that query a Docker engine", () => {
         *LocalNodeState*) if [ -e ${data}/left ]; then echo inactive; else echo '${state}'; fi ;;
         *"swarm leave"*) touch ${data}/left ;; *Cluster*) echo c1 ;; *) echo x ;; esac`;
       const { status, changed } = run(
-        "swarm-cluster/node.sh",
+        "swarm/cluster/node.sh",
         verb,
         { ...node, ...variables },
         { docker, curl },
@@ -161,9 +161,9 @@ describe("host scripts that query a Docker engine", () => {
       mkdirSync(join(data, "dockernet-swarm"), { recursive: true });
       writeFileSync(join(data, "dockernet-swarm/owner"), MINE);
       for (const [file, ...verbs] of [
-        ["swarm-cluster/node.sh", "holds", "update", "down"],
-        ["swarm-cluster/roles.sh", "holds", "update"],
-        ["swarm-network/network.sh", "holds", "update", "down"],
+        ["swarm/cluster/node.sh", "holds", "update", "down"],
+        ["swarm/cluster/roles.sh", "holds", "update"],
+        ["swarm/network/network.sh", "holds", "update", "down"],
       ] as const) {
         for (const verb of verbs) {
           const { status, stderr, changed } = run(file, verb, variables, { docker, curl });
@@ -185,7 +185,7 @@ describe("host scripts that query a Docker engine", () => {
           *DockerRootDir*) echo ${data} ;; *NodeID*) echo n1 ;; ps*node.id=n1) echo task1 ;;
           *LocalNodeState*) if [ -e ${data}/asked ]; then echo inactive; else echo active; fi ;;
           *"swarm leave"*) [ -e ${data}/asked ] || { touch ${data}/asked; echo '${error}' >&2; exit 1; } ;; esac`;
-        const { status, stderr, changed } = run("swarm-cluster/node.sh", "down", node, { docker });
+        const { status, stderr, changed } = run("swarm/cluster/node.sh", "down", node, { docker });
         assert.equal(status, 0, stderr);
         return changed.filter((line) => !line.startsWith("network"));
       };
@@ -200,13 +200,13 @@ describe("host scripts that query a Docker engine", () => {
       const docker = `case "$*" in
         *DockerRootDir*) echo ${data} ;; *LocalNodeState*) echo active ;;
         *Swarm.Cluster*) echo c1 ;; "service ls"*) exit 1 ;; esac`;
-      const { status, changed } = run("swarm-cluster/node.sh", "down", node, { docker });
+      const { status, changed } = run("swarm/cluster/node.sh", "down", node, { docker });
       assert.deepEqual([status, changed], [3, []]);
     });
 
     it("start only containers that have a restart policy and failed to attach to a network", () => {
       const script = readScript(
-        pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")),
+        pathToFileURL(join(PROJECT, "components/swarm/cluster/reattach.sh")),
       );
       const commands = (state: string, code = 0) => {
         writeFileSync(log, "");
@@ -234,7 +234,7 @@ describe("host scripts that query a Docker engine", () => {
 
     it("start a container after an unlock and an election, however long both take", () => {
       const script = readScript(
-        pathToFileURL(join(PROJECT, "components/swarm-cluster/reattach.sh")),
+        pathToFileURL(join(PROJECT, "components/swarm/cluster/reattach.sh")),
       );
       writeFileSync(log, "");
       program(
@@ -297,7 +297,7 @@ describe("host scripts that query a Docker engine", () => {
       DELAY: "0",
     };
     const programs = { docker: `echo 1 id ${MINE}`, curl: "echo '[]'" };
-    const { status, changed } = run("swarm-service/service.sh", "up", variables, programs);
+    const { status, changed } = run("swarm/service/service.sh", "up", variables, programs);
     assert.deepEqual([status, changed], [1, []]);
   });
 
@@ -305,7 +305,7 @@ describe("host scripts that query a Docker engine", () => {
     mkdirSync(join(folder, "vm"));
     for (const file of ["disk.qcow2", "disk.raw", "vmlinuz", "initrd", "arguments", "settings.tar"])
       writeFileSync(join(folder, "vm", file), "x");
-    const script = `cd ${PROJECT}/components/practice-vm; . ./machines.sh; . ./health.sh; VMS=${folder} NAME=vm; machine_state`;
+    const script = `cd ${PROJECT}/components/practice/vm; . ./machines.sh; . ./health.sh; VMS=${folder} NAME=vm; machine_state`;
     for (const [code, said, expected] of [
       [0, "", "stopped"],
       [2, "ERROR refcount block 0 is outside image", "damaged"],
@@ -326,9 +326,7 @@ describe("host scripts that query a Docker engine", () => {
     const lines = Object.entries(exited).map(
       ([id, time]) => `${id} unless-stopped ${time.toISOString()}`,
     );
-    const script = readScript(
-      pathToFileURL(join(PROJECT, "components/cluster-store-engine/started.sh")),
-    );
+    const script = readScript(pathToFileURL(join(PROJECT, "components/overlay/engine/started.sh")));
     const started = (journal: string) => {
       writeFileSync(log, "");
       program("journalctl", `case "$*" in *short-unix*) printf '${journal}' ;; esac`);
@@ -349,7 +347,7 @@ describe("host scripts that query a Docker engine", () => {
     writeFileSync(unit, "# Owner: dockernet/other\n");
     mkdirSync(data);
     writeFileSync(join(data, "token"), "theirs\n");
-    const script = readScript(pathToFileURL(join(PROJECT, "components/etcd-cluster/member.sh")));
+    const script = readScript(pathToFileURL(join(PROJECT, "components/etcd/scripts/member.sh")));
     const check = (OWNER: string, TOKEN: string, kept: string) => {
       const places = `STATE=${folder}/none PRIVATE=${kept} UNIT_FILE=${unit}`;
       const input = `${assignments({ NAME: "a", TOKEN, OWNER })}\n${script}\n${places}\ncheck_data`;
@@ -369,7 +367,7 @@ describe("host scripts that query a Docker engine", () => {
       "docker",
       `case "$*" in *ls*) cat ${folder}/ids ;; *inspect*) cat ${folder}/bridge ;; *) echo "$*" >>${log} ;; esac`,
     );
-    const script = `cd ${PROJECT}/components/cluster-store-engine; . ./gwbridge.sh
+    const script = `cd ${PROJECT}/components/overlay/engine; . ./gwbridge.sh
       LEFTOVER_GWBRIDGE=${folder}/left STATE=${folder}/gwbridge
       has() { echo "$1" | tr ' ' '\\n' >${folder}/ids; echo "$2" >${folder}/bridge; }
       begin() { mkdir $STATE; record_existing_networks; }

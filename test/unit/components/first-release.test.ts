@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { AddressClaim } from "../../../components/address-claim/AddressClaim.ts";
-import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
-import { LabContainer } from "../../../components/LabContainer.ts";
-import { PublishedService } from "../../../components/PublishedService.ts";
-import { RemoteEngine } from "../../../components/RemoteEngine.ts";
-import { parseAssignments } from "../../../components/shell/scriptText.ts";
+import { LabContainer } from "../../../components/container/LabContainer.ts";
+import { PublishedService } from "../../../components/container/PublishedService.ts";
+import { RemoteEngine } from "../../../components/host/RemoteEngine.ts";
+import { parseAssignments } from "../../../components/internal/shell/scriptText.ts";
+import { AddressClaim } from "../../../components/network/address-claim/AddressClaim.ts";
+import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
 import {
   inputsOf,
   type Registered,

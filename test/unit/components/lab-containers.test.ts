@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { AddressReservation } from "../../../components/address-reservation/AddressReservation.ts";
-import { Container } from "../../../components/Container.ts";
-import { interfaceName } from "../../../components/lib/util/identity.ts";
-import { LinkedContainer } from "../../../components/linked-container/LinkedContainer.ts";
-import { OutsideHost } from "../../../components/OutsideHost.ts";
+import { Container } from "../../../components/container/Container.ts";
+import { LinkedContainer } from "../../../components/container/LinkedContainer.ts";
+import { interfaceName } from "../../../components/internal/util/identity.ts";
+import { AddressReservation } from "../../../components/network/AddressReservation.ts";
+import { OutsideHost } from "../../../components/network/OutsideHost.ts";
 import { privateRange } from "../../../lab/hosts/addresses.ts";
 import { inputsOf, type Registered, recordResources, resolved, settled } from "../mocks.ts";
 

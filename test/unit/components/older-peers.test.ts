@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
 import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.js";
-import { Container } from "../../../components/Container.ts";
-import { RemoteEngine } from "../../../components/RemoteEngine.ts";
-import { ServiceImage } from "../../../components/ServiceImage.ts";
+import { Container } from "../../../components/container/Container.ts";
+import { RemoteEngine } from "../../../components/host/RemoteEngine.ts";
+import { ServiceImage } from "../../../components/image/ServiceImage.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { inputsOf, type Registered, recordRequests, recordResources, settled } from "../mocks.ts";
 

@@ -1,15 +1,18 @@
 import assert from "node:assert/strict";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { BridgeNetwork } from "../../../components/BridgeNetwork.ts";
-import { Container } from "../../../components/Container.ts";
-import { HitCounter } from "../../../components/HitCounter.ts";
-import { HostScript } from "../../../components/host-script/HostScript.ts";
-import { childOptions, componentOptions } from "../../../components/lib/pulumi/childOptions.ts";
-import { LinkedContainer } from "../../../components/linked-container/LinkedContainer.ts";
-import { NetworkNamespace } from "../../../components/network-namespace/NetworkNamespace.ts";
-import { RemoteEngine } from "../../../components/RemoteEngine.ts";
-import { VethPair } from "../../../components/veth-pair/VethPair.ts";
+import { Container } from "../../../components/container/Container.ts";
+import { HitCounter } from "../../../components/container/HitCounter.ts";
+import { LinkedContainer } from "../../../components/container/LinkedContainer.ts";
+import { HostScript } from "../../../components/host/HostScript.ts";
+import { RemoteEngine } from "../../../components/host/RemoteEngine.ts";
+import {
+  childOptions,
+  componentOptions,
+} from "../../../components/internal/pulumi/childOptions.ts";
+import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
+import { NetworkNamespace } from "../../../components/network/NetworkNamespace.ts";
+import { VethPair } from "../../../components/network/VethPair.ts";
 import {
   type Registered,
   type Request,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readCertificates } from "../../../components/etcd-cluster/certificateText.ts";
+import { readCertificates } from "../../../components/etcd/certificates/certificateText.ts";
 import * as components from "../../../components/index.ts";
 import { issuedCertificates, recordResources, settled } from "../mocks.ts";
 

@@ -8,8 +8,8 @@ import {
   dataLostOn,
   withoutLostData,
 } from "../../../components/compose/review/lostData.ts";
-import { withoutDependencies } from "../../../components/lib/pulumi/gated.ts";
-import { nameIn, typeIn } from "../../../components/lib/util/urn.ts";
+import { withoutDependencies } from "../../../components/internal/pulumi/gated.ts";
+import { nameIn, typeIn } from "../../../components/internal/util/urn.ts";
 import { inPlain, type StateResource } from "../../../lab/recovery/state.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { composeCommand, writeFiles } from "../../support/compose/projects.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { nodeId } from "../../../components/lib/util/nodeId.ts";
+import { nodeId } from "../../../components/internal/util/nodeId.ts";
 import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
 import { expectedContainerOf } from "../../../lab/verify/findings/expected.ts";
 import { pathBetween } from "../../../lab/verify/topology/paths.ts";

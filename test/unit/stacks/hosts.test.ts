@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { isHostKey } from "../../../components/shell/sshOptions.ts";
+import { isHostKey } from "../../../components/internal/shell/sshOptions.ts";
 import { InferredHostRecord } from "../../../stacks/compat/inferredHosts.ts";
 import { knownHostKey } from "../../../stacks/settings/hostKeys.ts";
 import type { HostRecord } from "../../../stacks/settings/hostRecord.ts";

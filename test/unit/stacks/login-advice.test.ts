@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { problem } from "../../../components/lib/util/finding.ts";
+import { problem } from "../../../components/internal/util/finding.ts";
 import { explainRefusal } from "../../../lab/operate/doctor/loginSettings.ts";
 import { ownHost } from "../../../stacks/settings/hosts.ts";
 import {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { hostOf } from "../../../components/lib/util/nodeId.ts";
+import { hostOf } from "../../../components/internal/util/nodeId.ts";
 import { judgePlacement } from "../../../lab/operate/doctor/placement.ts";
 import { runsClusterStore, swarmMigrationAdvice } from "../../../lab/operate/doctor/wayToSwarm.ts";
 import { settingsOf } from "../../../lab/operate/state/environments.ts";

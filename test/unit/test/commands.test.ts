@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { runInLanes } from "../../runner/lanes.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { readArguments } from "../../runner/arguments.ts";
 import { sourceFingerprint } from "../../runner/conditions.ts";
 import type { Result } from "../../runner/count.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { run } from "../../../components/lib/util/run.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { eventually, naming } from "../../support/assertions.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { withoutStackTraces } from "../../support/stackTraces.ts";

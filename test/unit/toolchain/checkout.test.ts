@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { sshOptions } from "../../../components/shell/sshOptions.ts";
+import { sshOptions } from "../../../components/internal/shell/sshOptions.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 

@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/lib/util/run.ts";
-import { systemProblem } from "../../../components/lib/util/systemProblem.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { systemProblem } from "../../../components/internal/util/systemProblem.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { accountHome } from "../../../toolchain/home.ts";
 import { stream, which } from "../../../toolchain/run.ts";

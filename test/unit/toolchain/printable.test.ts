@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import fc from "fast-check";
-import { printable } from "../../../components/lib/util/printable.ts";
+import { printable } from "../../../components/internal/util/printable.ts";
 import { table } from "../../../lab/commands/terminal/table.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { readFacts } from "../../../components/shell/facts.ts";
+import { readFacts } from "../../../components/internal/shell/facts.ts";
 import { judgeProxies } from "../../../lab/operate/doctor/system.ts";
 import { statusOf } from "../../../toolchain/network.ts";
 

@@ -4,10 +4,10 @@
 #
 # Variables: those of manifest.sh and owners.sh, and
 #   CONTENTS   one line per line of FILES, with the file's content in Base64
-# shellcheck source=components/host-script/prelude.sh
-. ../../../host-script/prelude.sh
-# shellcheck source=components/host-script/engineObjects.sh
-. ../../../host-script/engineObjects.sh
+# shellcheck source=components/host/library/prelude.sh
+. ../../../host/library/prelude.sh
+# shellcheck source=components/host/library/engineObjects.sh
+. ../../../host/library/engineObjects.sh
 # shellcheck source=components/compose/declare/copies/manifest.sh
 . ./manifest.sh
 # shellcheck source=components/compose/declare/copies/owners.sh

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import { HostScript, type SshHost } from "../../../host-script/HostScript.ts";
-import { digest } from "../../../lib/util/digest.ts";
+import { HostScript, type SshHost } from "../../../host/HostScript.ts";
+import { digest } from "../../../internal/util/digest.ts";
 import { isWithin } from "../../model/paths.ts";
 import type { ComposePlan, CopiedFile, PlannedCopies, PlannedService } from "../../plan/types.ts";
 import { copyVariables } from "./copyVariables.ts";

@@ -16,8 +16,8 @@
 #   wanted     the files of the last update
 #   mounts     the lines of MOUNTS, including the mounts that earlier updates had
 #   folders    the folders that dockernet has created in FOLDER
-# shellcheck source=components/host-script/text.sh
-. ../../../host-script/text.sh
+# shellcheck source=components/host/library/text.sh
+. ../../../host/library/text.sh
 
 : "${PROJECT:?}" "${FOLDER=}" "${MOUNTS=}" "${HOST_DATA=}" "${FILES=}" "${EMPTY_FOLDERS=}"
 

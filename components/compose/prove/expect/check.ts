@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import { failInStep } from "../../../lib/pulumi/failingStep.ts";
-import { logWarning } from "../../../lib/pulumi/log.ts";
-import { connection } from "../../../lib/pulumi/sdk.ts";
-import { forTerminal } from "../../../lib/util/controlCharacters.ts";
+import { failInStep } from "../../../internal/pulumi/failingStep.ts";
+import { logWarning } from "../../../internal/pulumi/log.ts";
+import { connection } from "../../../internal/pulumi/sdk.ts";
+import { forTerminal } from "../../../internal/util/controlCharacters.ts";
 import type { ComposeProjectArgs } from "../../args.ts";
 import type { ComposeModel } from "../../model/types.ts";
 import { servicesOfContainers } from "../../plan/formerServices.ts";

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Outcome } from "../../../container/release.ts";
-import type { Engine } from "../../../engine-access/engine.ts";
-import { reportDrift, reportUnknown } from "../../../lib/pulumi/probing.ts";
-import { digest } from "../../../lib/util/digest.ts";
-import { causeOf } from "../../../lib/util/userError.ts";
+import type { Outcome } from "../../../container/declare/release.ts";
+import type { Engine } from "../../../host/engine/engine.ts";
+import { reportDrift, reportUnknown } from "../../../internal/pulumi/probing.ts";
+import { digest } from "../../../internal/util/digest.ts";
+import { causeOf } from "../../../internal/util/userError.ts";
 import { ProbeFailure } from "../../../reachability/connect.ts";
 import { type LastProbe, lastProbeOf } from "../../../reachability/probeStep.ts";
 import { type End, EndProblem, questionBetween, readEnd } from "../../../reachability/question.ts";

@@ -1,4 +1,4 @@
-import type { Outcome } from "../../../container/release.ts";
+import type { Outcome } from "../../../container/declare/release.ts";
 import type { PlannedService } from "../../plan/types.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
 import { peersOf } from "../pathTests.ts";

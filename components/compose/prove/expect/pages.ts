@@ -1,8 +1,9 @@
-import type { Outcome } from "../../../container/release.ts";
-import type { Engine } from "../../../engine-access/engine.ts";
-import { valueIfKnown } from "../../../lib/pulumi/sdk.ts";
-import { errorTail } from "../../../lib/util/run.ts";
-import { causeOf } from "../../../lib/util/userError.ts";
+import type { Outcome } from "../../../container/declare/release.ts";
+import type { Engine } from "../../../host/engine/engine.ts";
+import { valueIfKnown } from "../../../internal/pulumi/sdk.ts";
+import { runCommand } from "../../../internal/shell/hostShell.ts";
+import { errorTail } from "../../../internal/util/run.ts";
+import { causeOf } from "../../../internal/util/userError.ts";
 import {
   addressOnHost,
   authorityOf,
@@ -14,7 +15,6 @@ import {
   pageIn,
   patternOf,
 } from "../../../reachability/pages.ts";
-import { runCommand } from "../../../shell/hostShell.ts";
 import type { PlannedService } from "../../plan/types.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
 import type { Surroundings } from "../surroundings.ts";

@@ -1,7 +1,7 @@
 import { distance } from "fastest-levenshtein";
 import * as z from "zod";
-import { isAddress } from "../../../lib/cidr.ts";
-import { valueProblem } from "../../../lib/util/words.ts";
+import { isAddress } from "../../../internal/util/cidr.ts";
+import { valueProblem } from "../../../internal/util/words.ts";
 import {
   isJob,
   networkOwnerOf,

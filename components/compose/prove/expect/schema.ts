@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { expected, text } from "../../../lib/util/words.ts";
+import { expected, text } from "../../../internal/util/words.ts";
 import { portOf } from "./expectations.ts";
 
 const A_TARGET = expected("a service or an address with its port, such as db:5432");

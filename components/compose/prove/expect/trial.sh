@@ -3,8 +3,8 @@
 #
 # Variables: BORROWED (see borrow.sh), and
 #   SLOWNESS  the factor for time limits
-# shellcheck source=components/shell/path.sh
-. ../../../shell/path.sh
+# shellcheck source=components/internal/shell/path.sh
+. ../../../internal/shell/path.sh
 # shellcheck source=components/compose/prove/borrow.sh
 . ../borrow.sh
 

@@ -1,5 +1,6 @@
-import type { Engine } from "../../../engine-access/engine.ts";
-import { quote } from "../../../lib/util/quote.ts";
+import type { Engine } from "../../../host/engine/engine.ts";
+import { readScriptWithoutComments } from "../../../internal/shell/scriptText.ts";
+import { quote } from "../../../internal/util/quote.ts";
 import {
   connectCommand,
   type Endpoint,
@@ -24,7 +25,6 @@ import {
   type Violation,
   violationsOf,
 } from "../../../reachability/violations.ts";
-import { readScriptWithoutComments } from "../../../shell/scriptText.ts";
 import { hereDocument, preambleFor, shellCodeOf } from "../scripts.ts";
 
 // Turns one expectation into one script for all its pairs of containers, and reads the output.

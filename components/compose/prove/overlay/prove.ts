@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Engine } from "../../../engine-access/engine.ts";
-import { failInStep } from "../../../lib/pulumi/failingStep.ts";
-import { logWarning } from "../../../lib/pulumi/log.ts";
-import { connection, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
-import { digest } from "../../../lib/util/digest.ts";
-import { isGone } from "../../../machines/host.ts";
+import type { Engine } from "../../../host/engine/engine.ts";
+import { isGone } from "../../../host/machines/host.ts";
+import { failInStep } from "../../../internal/pulumi/failingStep.ts";
+import { logWarning } from "../../../internal/pulumi/log.ts";
+import { connection, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
+import { digest } from "../../../internal/util/digest.ts";
 import { lastErrorIn } from "../../../reachability/connect.ts";
 import { lastProbeOf } from "../../../reachability/probeStep.ts";
 import { sshHostNamed } from "../../connect/names.ts";

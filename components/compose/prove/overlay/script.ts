@@ -1,6 +1,6 @@
-import type { Engine } from "../../../engine-access/engine.ts";
+import type { Engine } from "../../../host/engine/engine.ts";
+import { assignments, readScriptWithoutComments } from "../../../internal/shell/scriptText.ts";
 import { connectCommand, inNetworkOf, type ProbeImage } from "../../../reachability/connect.ts";
-import { assignments, readScriptWithoutComments } from "../../../shell/scriptText.ts";
 import type { HostPair } from "../pathTests.ts";
 import { hereDocument, preambleFor, shellCodeOf, shellLine, temporaryName } from "../scripts.ts";
 

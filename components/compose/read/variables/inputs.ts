@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isUnknown, valueWithUnknowns } from "../../../lib/pulumi/sdk.ts";
+import { isUnknown, valueWithUnknowns } from "../../../internal/pulumi/sdk.ts";
 import { MARK, markOf, nameInMark } from "./marks.ts";
 
 type Variables = Readonly<Record<string, pulumi.Input<string>>>;

@@ -1,4 +1,4 @@
-import { abridged } from "../../../lib/util/lists.ts";
+import { abridged } from "../../../internal/util/lists.ts";
 import type { ComposeModel } from "../../model/types.ts";
 import { type ComposeCall, composeConfig, composeConfigOrUndefined } from "../command.ts";
 import { pathsContaining } from "../searchModel.ts";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { isSecretSetting, valueIfKnown } from "../../../lib/pulumi/sdk.ts";
-import { quoteIfNeeded } from "../../../lib/util/quote.ts";
+import { isSecretSetting, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
+import { quoteIfNeeded } from "../../../internal/util/quote.ts";
 
 /**
  * Returns a warning for each secret variable that the stack's settings file has in plain text.

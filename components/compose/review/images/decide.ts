@@ -1,6 +1,6 @@
-import type { ImageIdentity } from "../../../lib/util/inspected.ts";
-import type { PullAction } from "../../../service-image/pull.ts";
-import type { RegistryAnswer } from "../../../service-image/registry.ts";
+import type { PullAction } from "../../../image/service/pull.ts";
+import type { RegistryAnswer } from "../../../image/service/registry.ts";
+import type { ImageIdentity } from "../../../internal/util/inspected.ts";
 import type { PullPolicy } from "./sources.ts";
 
 /** What is known about an image that may be pulled. Each function takes a round trip. */

@@ -1,6 +1,6 @@
-import { nonEmptyOrUndefined } from "../../../lib/util/lists.ts";
-import { withoutUndefined } from "../../../lib/util/objects.ts";
-import type { BuiltImage } from "../../../service-image/builtImage.ts";
+import type { BuiltImage } from "../../../image/service/builtImage.ts";
+import { nonEmptyOrUndefined } from "../../../internal/util/lists.ts";
+import { withoutUndefined } from "../../../internal/util/objects.ts";
 import { extraHostsOf, runningServices } from "../../model/services.ts";
 import type { Build, ComposeModel, Service } from "../../model/types.ts";
 

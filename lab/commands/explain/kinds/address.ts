@@ -1,5 +1,5 @@
-import { isAddress } from "../../../../components/lib/cidr.ts";
-import { hostId, hostOf, nodeId } from "../../../../components/lib/util/nodeId.ts";
+import { isAddress } from "../../../../components/internal/util/cidr.ts";
+import { hostId, hostOf, nodeId } from "../../../../components/internal/util/nodeId.ts";
 import { addressClass } from "../../../hosts/addresses.ts";
 import type { Interface } from "../../../hosts/interfaces.ts";
 import { needsRoot } from "../../../hosts/netnsExec.ts";

@@ -1,5 +1,5 @@
-import { problem } from "../../../../components/lib/util/finding.ts";
-import { hostId, hostOf } from "../../../../components/lib/util/nodeId.ts";
+import { problem } from "../../../../components/internal/util/finding.ts";
+import { hostId, hostOf } from "../../../../components/internal/util/nodeId.ts";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import type { TopologyNode } from "../../../../stacks/topology/topology.ts";
 import { dnatRulesOfPort } from "../../../hosts/firewall/needed.ts";

@@ -1,5 +1,9 @@
-import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
-import { type Shell, sh } from "../../../../components/lib/util/shell.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../../components/internal/util/finding.ts";
+import { type Shell, sh } from "../../../../components/internal/util/shell.ts";
 import { type Container, networkOwner, sharesContainerNetwork } from "../../../hosts/containers.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
 import { swarmAttachmentFaults } from "../../faults/swarmAttachment.ts";

@@ -1,8 +1,12 @@
 import { isIPv4 } from "node:net";
-import { rulePathsIn } from "../../../../components/firewall/ways.ts";
-import { isEngineNetwork } from "../../../../components/lib/util/dockerNames.ts";
-import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
-import { chainedWithAnd, sh } from "../../../../components/lib/util/shell.ts";
+import { rulePathsIn } from "../../../../components/host/firewall/ways.ts";
+import { isEngineNetwork } from "../../../../components/internal/util/dockerNames.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../../components/internal/util/finding.ts";
+import { chainedWithAnd, sh } from "../../../../components/internal/util/shell.ts";
 import { type Container, sharesContainerNetwork } from "../../../hosts/containers.ts";
 import { engineSettingsOf, settingOf } from "../../../hosts/engineSettings.ts";
 import { LabError } from "../../../hosts/errors.ts";

@@ -1,12 +1,15 @@
 import { distance } from "fastest-levenshtein";
-import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
+import {
+  COMPOSE_PROJECT,
+  COMPOSE_SERVICE,
+} from "../../../../components/internal/util/dockerNames.ts";
 import {
   type Finding,
   markAsDeliberate,
   problem,
   withHostInFixes,
-} from "../../../../components/lib/util/finding.ts";
-import { operands, sh } from "../../../../components/lib/util/shell.ts";
+} from "../../../../components/internal/util/finding.ts";
+import { operands, sh } from "../../../../components/internal/util/shell.ts";
 import {
   type Container,
   nameInTopology,

@@ -1,11 +1,11 @@
-import { COMPOSE_SERVICE } from "../../../../components/lib/util/dockerNames.ts";
+import { COMPOSE_SERVICE } from "../../../../components/internal/util/dockerNames.ts";
 import {
   type Advice,
   type Finding,
   markAsDeliberate,
   problem,
   withHostInFixes,
-} from "../../../../components/lib/util/finding.ts";
+} from "../../../../components/internal/util/finding.ts";
 import {
   chainedWithAnd,
   markAsPlaced,
@@ -13,7 +13,7 @@ import {
   runOn,
   type Shell,
   sh,
-} from "../../../../components/lib/util/shell.ts";
+} from "../../../../components/internal/util/shell.ts";
 import { nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import { usesParentInterface } from "../../../hosts/interfaces.ts";
 import type { Netns } from "../../../hosts/netns.ts";

@@ -1,6 +1,6 @@
-import { isInside, networkOf, withoutPrefix } from "../../../../components/lib/cidr.ts";
-import { type Finding, problem } from "../../../../components/lib/util/finding.ts";
-import { operands, type Shell, sh } from "../../../../components/lib/util/shell.ts";
+import { isInside, networkOf, withoutPrefix } from "../../../../components/internal/util/cidr.ts";
+import { type Finding, problem } from "../../../../components/internal/util/finding.ts";
+import { operands, type Shell, sh } from "../../../../components/internal/util/shell.ts";
 import type { Interface } from "../../../hosts/interfaces.ts";
 import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import type { Route } from "../../../hosts/routeLookup.ts";

@@ -1,25 +1,25 @@
 import {
   allowRepliesCommand,
   targetsSingleAddress,
-} from "../../../../components/firewall/admit.ts";
+} from "../../../../components/host/firewall/admit.ts";
 import {
   foreignRules,
   foreignRulesWithEffect,
   isDockerRule,
-} from "../../../../components/firewall/foreignRules.ts";
-import { droppedByGuard, isGuardRule } from "../../../../components/firewall/guard.ts";
+} from "../../../../components/host/firewall/foreignRules.ts";
+import { droppedByGuard, isGuardRule } from "../../../../components/host/firewall/guard.ts";
 import {
   hasDockerZone,
   managerOfRule,
   ownerOfDrop,
-} from "../../../../components/firewall/managers.ts";
-import { reachableRulesIn } from "../../../../components/firewall/reach.ts";
-import type { Chain, Firewall, Rule } from "../../../../components/firewall/rules.ts";
+} from "../../../../components/host/firewall/managers.ts";
+import { reachableRulesIn } from "../../../../components/host/firewall/reach.ts";
+import type { Chain, Firewall, Rule } from "../../../../components/host/firewall/rules.ts";
 import {
   type Finding,
   markAsDeliberate,
   problem,
-} from "../../../../components/lib/util/finding.ts";
+} from "../../../../components/internal/util/finding.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
 import {

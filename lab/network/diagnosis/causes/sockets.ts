@@ -6,8 +6,8 @@ import {
   markAsGuess,
   problem,
   withHostInFixes,
-} from "../../../../components/lib/util/finding.ts";
-import { type Shell, sh } from "../../../../components/lib/util/shell.ts";
+} from "../../../../components/internal/util/finding.ts";
+import { type Shell, sh } from "../../../../components/internal/util/shell.ts";
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
 import {
   bracketedIpv6,

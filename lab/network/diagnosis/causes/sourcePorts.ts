@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
-import { type Finding, problem } from "../../../../components/lib/util/finding.ts";
-import { markAsPlaced, sh } from "../../../../components/lib/util/shell.ts";
+import { type Finding, problem } from "../../../../components/internal/util/finding.ts";
+import { markAsPlaced, sh } from "../../../../components/internal/util/shell.ts";
 import { bracketedIpv6 } from "../../../hosts/listeners.ts";
 import { type Netns, readIn, sysctlIn } from "../../../hosts/netns.ts";
 import type { Flow } from "../../trace/path.ts";

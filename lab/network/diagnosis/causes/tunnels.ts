@@ -1,10 +1,10 @@
-import { isInside, networkOf } from "../../../../components/lib/cidr.ts";
+import { isInside, networkOf } from "../../../../components/internal/util/cidr.ts";
 import {
   type Finding,
   markAsDeliberate,
   problem,
-} from "../../../../components/lib/util/finding.ts";
-import { PRIVATE } from "../../../../components/lib/util/ranges.ts";
+} from "../../../../components/internal/util/finding.ts";
+import { PRIVATE } from "../../../../components/internal/util/ranges.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { type Netns, sysctlIn } from "../../../hosts/netns.ts";

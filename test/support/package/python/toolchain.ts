@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorTail, run } from "../../../../components/lib/util/run.ts";
+import { errorTail, run } from "../../../../components/internal/util/run.ts";
 import { build, go, goProgramNamed } from "../../../../offline/build.ts";
 import { aptInstall, requireAptAccess } from "../../../../toolchain/apt.ts";
 import { cacheFolder } from "../../../../toolchain/cache.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { judgeAbsences } from "../../../../components/compose/connect/absences.ts";
-import type { LoginResponse } from "../../../../components/ssh-session/response.ts";
+import type { LoginResponse } from "../../../../components/internal/ssh/response.ts";
 
 type Kind = LoginResponse["kind"];
 

@@ -6,9 +6,9 @@ import {
   decideImage,
   type ImageFacts,
 } from "../../../../components/compose/review/images/decide.ts";
-import { Engine } from "../../../../components/engine-access/engine.ts";
-import { credentialsFor } from "../../../../components/service-image/dockerLogin.js";
-import { askRegistry, REGISTRY_CLIENT } from "../../../../components/service-image/registry.ts";
+import { Engine } from "../../../../components/host/engine/engine.ts";
+import { credentialsFor } from "../../../../components/image/service/dockerLogin.js";
+import { askRegistry, REGISTRY_CLIENT } from "../../../../components/image/service/registry.ts";
 import { fakePrograms } from "../../fakes.ts";
 
 const HUB = "https://index.docker.io/v1/";

@@ -4,10 +4,10 @@ import { lifeOf } from "../../../../components/compose/plan/life.ts";
 import type { PlannedService } from "../../../../components/compose/plan/types.ts";
 import { doubtsAbout } from "../../../../components/compose/release/lastLook.ts";
 import { outageOf } from "../../../../components/compose/release/outages.ts";
-import { isCrashing, judge, type Life } from "../../../../components/container/life.ts";
-import { wasStopped } from "../../../../components/container/stopped.ts";
-import { lifeFromArguments } from "../../../../components/container/wait.ts";
-import type { InspectedContainer } from "../../../../components/lib/util/inspected.ts";
+import { isCrashing, judge, type Life } from "../../../../components/container/watch/life.ts";
+import { wasStopped } from "../../../../components/container/watch/stopped.ts";
+import { lifeFromArguments } from "../../../../components/container/watch/wait.ts";
+import type { InspectedContainer } from "../../../../components/internal/util/inspected.ts";
 
 const inspected = (State: object, more = {}) =>
   ({ State, Config: {}, ...more }) as InspectedContainer;

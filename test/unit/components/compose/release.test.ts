@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import fc from "fast-check";
 import { possibleDependenciesOf } from "../../../../components/compose/release/dependencies.ts";
 import { pauseSecOf, planTurns } from "../../../../components/compose/release/turns.ts";
-import { crashLoopDetector } from "../../../../components/container/crashLoop.ts";
+import { crashLoopDetector } from "../../../../components/container/watch/crashLoop.ts";
 
 describe("the turns of a release", () => {
   it("have each replica once, and stop a serving replica only while another replica serves", () => {

@@ -3,8 +3,8 @@ import { historyOf, type Stored } from "../../../../components/compose/plan/hist
 import { recordOf } from "../../../../components/compose/plan/record.ts";
 import { readProject } from "../../../../components/compose/read/readProject.ts";
 import { renamedStackProblems } from "../../../../components/compose/review/renamedStack.ts";
-import { CREATOR_LABEL } from "../../../../components/lib/util/identity.ts";
-import { typeIn } from "../../../../components/lib/util/urn.ts";
+import { CREATOR_LABEL } from "../../../../components/internal/util/identity.ts";
+import { typeIn } from "../../../../components/internal/util/urn.ts";
 import { naming } from "../../../support/assertions.ts";
 import { composeCommand, writeProject } from "../../../support/compose/projects.ts";
 import { deployed, planOf } from "../../../support/compose/simulated.ts";

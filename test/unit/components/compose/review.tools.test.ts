@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Project } from "../../../../components/compose/read/readProject.ts";
-import { MACHINE_LABEL } from "../../../../components/lib/util/identity.ts";
-import { causeOf } from "../../../../components/lib/util/userError.ts";
+import { MACHINE_LABEL } from "../../../../components/internal/util/identity.ts";
+import { causeOf } from "../../../../components/internal/util/userError.ts";
 import { naming } from "../../../support/assertions.ts";
 import {
   type App,

@@ -5,9 +5,9 @@ import { fixFor } from "../../../../components/compose/prove/obstacles.ts";
 import { verdictOn } from "../../../../components/compose/prove/start/prove.ts";
 import { startErrorIn, startScript } from "../../../../components/compose/prove/start/script.ts";
 import { isOverlayFull } from "../../../../components/compose/release/fullOverlay.ts";
-import type { Engine } from "../../../../components/engine-access/engine.ts";
-import type { InspectedContainer } from "../../../../components/lib/util/inspected.ts";
-import { LOCAL_SHELL } from "../../../../components/shell/hostShell.ts";
+import type { Engine } from "../../../../components/host/engine/engine.ts";
+import { LOCAL_SHELL } from "../../../../components/internal/shell/hostShell.ts";
+import type { InspectedContainer } from "../../../../components/internal/util/inspected.ts";
 import { fakePrograms } from "../../fakes.ts";
 
 const DAEMON = "Error response from daemon:";

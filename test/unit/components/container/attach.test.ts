@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readScriptWithoutComments } from "../../../../components/shell/scriptText.ts";
+import { readScriptWithoutComments } from "../../../../components/internal/shell/scriptText.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
 
 const LATE =
@@ -24,7 +24,7 @@ describe("starting a container that was reconnected to a network", () => {
       `printf x >>${log}; [ $(wc -c <${log}) -gt ${failures} ] || { printf '${said}' >&2; exit 1; }`,
     );
     const script = readScriptWithoutComments(
-      new URL("../../../../components/container/repair.sh", import.meta.url),
+      new URL("../../../../components/container/watch/repair.sh", import.meta.url),
     );
     const { status, stderr } = spawnSync("sh", {
       input: `${script}attach start web`,

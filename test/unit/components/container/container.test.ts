@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { Container, type ContainerArgs } from "../../../../components/Container.ts";
-import { adviceOnArguments } from "../../../../components/container/advice.ts";
-import { digestsOf } from "../../../../components/container/changes.ts";
-import { anonymousVolumesToMount } from "../../../../components/container/mounts.ts";
-import { startReport } from "../../../../components/container/report.ts";
-import { timeLimitSec } from "../../../../components/container/wait.ts";
+import { anonymousVolumesToMount } from "../../../../components/container/args/mounts.ts";
+import { Container, type ContainerArgs } from "../../../../components/container/Container.ts";
+import { digestsOf } from "../../../../components/container/declare/changes.ts";
+import { adviceOnArguments } from "../../../../components/container/watch/advice.ts";
+import { startReport } from "../../../../components/container/watch/report.ts";
+import { timeLimitSec } from "../../../../components/container/watch/wait.ts";
 import { naming } from "../../../support/assertions.ts";
 import { inputsOf, type Registered, recordResources, refusalOf, resolved } from "../../mocks.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type EnvFile, readEnvFile } from "../../../../components/container/envFile.ts";
+import { type EnvFile, readEnvFile } from "../../../../components/container/args/envFile.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 
 describe("reading an env file", () => {

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { lastLines } from "../../../../components/container/report.ts";
-import { secretsOf } from "../../../../components/container/secrets.ts";
-import { asRefusal } from "../../../../components/lib/pulumi/sdk.ts";
-import { causeOf } from "../../../../components/lib/util/userError.ts";
+import { secretsOf } from "../../../../components/container/args/secrets.ts";
+import { lastLines } from "../../../../components/container/watch/report.ts";
+import { asRefusal } from "../../../../components/internal/pulumi/sdk.ts";
+import { causeOf } from "../../../../components/internal/util/userError.ts";
 
 describe("the output of a failed container", () => {
   const CASES: [variable: string, printed: string, shown: string][] = [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
-import { run } from "../../../../components/lib/util/run.ts";
+import { run } from "../../../../components/internal/util/run.ts";
 import {
   connectCommand,
   type Endpoint,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Finding, problem, warning } from "../../../../components/lib/util/finding.ts";
+import { type Finding, problem, warning } from "../../../../components/internal/util/finding.ts";
 import { findingsBeforeUp, withoutRepeats } from "../../../../lab/commands/terminal/findings.ts";
 
 const ids = (findings: readonly Finding[]) => findings.map(({ id }) => id);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { managerOf } from "../../../../components/firewall/managers.ts";
-import { peerFaults } from "../../../../components/firewall/peers.ts";
-import type { Firewall } from "../../../../components/firewall/rules.ts";
+import { managerOf } from "../../../../components/host/firewall/managers.ts";
+import { peerFaults } from "../../../../components/host/firewall/peers.ts";
+import type { Firewall } from "../../../../components/host/firewall/rules.ts";
 import { firewall, firewallIn, managed } from "./firewall/samples.ts";
 
 const fixes = (found: Firewall, peer: string, port: string) =>

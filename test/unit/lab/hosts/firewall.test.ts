@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
-import { dropPolicyFindings, foreignRules } from "../../../../components/firewall/foreignRules.ts";
-import { mayHold, packetsBetween, rulePathsIn } from "../../../../components/firewall/ways.ts";
-import { readFacts } from "../../../../components/shell/facts.ts";
+import {
+  dropPolicyFindings,
+  foreignRules,
+} from "../../../../components/host/firewall/foreignRules.ts";
+import { mayHold, packetsBetween, rulePathsIn } from "../../../../components/host/firewall/ways.ts";
+import { readFacts } from "../../../../components/internal/shell/facts.ts";
 import { readEngineSettings } from "../../../../lab/hosts/engineSettings.ts";
 import {
   dnatRulesOfPort,

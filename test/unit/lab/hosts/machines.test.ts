@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFacts } from "../../../../components/shell/facts.ts";
+import { readFacts } from "../../../../components/internal/shell/facts.ts";
 import {
   expectedMachines,
   type HostMachine,

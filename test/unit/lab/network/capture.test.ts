@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { Readable } from "node:stream";
 import fc from "fast-check";
-import { readScript } from "../../../../components/shell/scriptText.ts";
+import { readScript } from "../../../../components/internal/shell/scriptText.ts";
 import { reportOf } from "../../../../lab/commands/terminal/packets.ts";
 import { decode, ETHERNET } from "../../../../lab/network/capture/decode.ts";
 import { type CapturePoint, Journeys } from "../../../../lab/network/capture/journeys.ts";

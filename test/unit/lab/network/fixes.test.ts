@@ -4,13 +4,17 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import ts from "typescript";
-import { allowTrafficCommand } from "../../../../components/firewall/admit.ts";
-import { dropPolicyFindings } from "../../../../components/firewall/foreignRules.ts";
-import { readNftables } from "../../../../components/firewall/nftables.ts";
-import type { Rule } from "../../../../components/firewall/rules.ts";
-import { type Finding, problem, withHostInFixes } from "../../../../components/lib/util/finding.ts";
-import { printable } from "../../../../components/lib/util/printable.ts";
-import { type Shell, sh } from "../../../../components/lib/util/shell.ts";
+import { allowTrafficCommand } from "../../../../components/host/firewall/admit.ts";
+import { dropPolicyFindings } from "../../../../components/host/firewall/foreignRules.ts";
+import { readNftables } from "../../../../components/host/firewall/nftables.ts";
+import type { Rule } from "../../../../components/host/firewall/rules.ts";
+import {
+  type Finding,
+  problem,
+  withHostInFixes,
+} from "../../../../components/internal/util/finding.ts";
+import { printable } from "../../../../components/internal/util/printable.ts";
+import { type Shell, sh } from "../../../../components/internal/util/shell.ts";
 import { labelled } from "../../../../lab/commands/terminal/table.ts";
 import { engineRestartAdvice } from "../../../../lab/hosts/engineSettings.ts";
 import { commandIn } from "../../../../lab/hosts/netns.ts";

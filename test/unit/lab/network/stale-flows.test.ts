@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { quote } from "../../../../components/lib/util/quote.ts";
+import { quote } from "../../../../components/internal/util/quote.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
 import { judgeTrackedFlows } from "../../../../lab/network/diagnosis/causes/staleFlows.ts";
 import { fakePrograms } from "../../fakes.ts";

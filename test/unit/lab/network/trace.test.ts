@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readIptables } from "../../../../components/firewall/iptables.ts";
+import { readIptables } from "../../../../components/host/firewall/iptables.ts";
 import { parseTarget, targetInWords } from "../../../../lab/commands/explain/target.ts";
 import { listensOnAddress, socketsIn } from "../../../../lab/hosts/listeners.ts";
 import { ProbeError } from "../../../../lab/hosts/probeError.ts";

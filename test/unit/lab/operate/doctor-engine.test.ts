@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readFacts } from "../../../../components/shell/facts.ts";
+import { readFacts } from "../../../../components/internal/shell/facts.ts";
 import { judgeEngine } from "../../../../lab/operate/doctor/engine.ts";
 import { judgeEngineAccess } from "../../../../lab/operate/doctor/engineAccess.ts";
 import { lowerToWarnings } from "../../../../lab/operate/doctor/finding.ts";

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { readFacts } from "../../../../components/shell/facts.ts";
+import { readFacts } from "../../../../components/internal/shell/facts.ts";
 import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../../../lab/hosts/etcd/keys.ts";
 import { etcdStorageProblems, parseEtcdStorage } from "../../../../lab/hosts/etcd/room.ts";
 import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";

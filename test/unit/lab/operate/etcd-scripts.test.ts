@@ -15,7 +15,7 @@ import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";
 
-const MEMBER = new URL("../../../../components/etcd-cluster/member.sh", import.meta.url);
+const MEMBER = new URL("../../../../components/etcd/scripts/member.sh", import.meta.url);
 const BACKUP = new URL("../../../../lab/operate/backup/backup.sh", import.meta.url);
 const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta.url);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import * as fc from "fast-check";
-import { interfaceName, objectName } from "../../../../components/lib/util/identity.ts";
+import { interfaceName, objectName } from "../../../../components/internal/util/identity.ts";
 import { SWEPT_KINDS, type SweptKind } from "../../../../lab/operate/orphans/kinds.ts";
 import {
   removalBlocker,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { formerServicesOf } from "../../../../components/compose/plan/formerServices.ts";
-import { nameIn } from "../../../../components/lib/util/urn.ts";
-import type { Response } from "../../../../components/machines/knock.ts";
-import { type Machine, variablesOf } from "../../../../components/machines/recorded.ts";
-import { expectedTraces, showsTrace } from "../../../../components/machines/traces.ts";
+import type { Response } from "../../../../components/host/machines/knock.ts";
+import { type Machine, variablesOf } from "../../../../components/host/machines/recorded.ts";
+import { expectedTraces, showsTrace } from "../../../../components/host/machines/traces.ts";
+import { nameIn } from "../../../../components/internal/util/urn.ts";
 import { LabError } from "../../../../lab/hosts/errors.ts";
 import { forgetMachines, resourcesToForget } from "../../../../lab/recovery/forget.ts";
 import { etcdAdvice, lostData, refuseProtected } from "../../../../lab/recovery/losses.ts";

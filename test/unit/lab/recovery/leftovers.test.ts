@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { labelList } from "../../../../components/lib/pulumi/labels.ts";
+import { labelList } from "../../../../components/internal/pulumi/labels.ts";
 import type {
   InspectedContainer,
   InspectedNetwork,
-} from "../../../../components/lib/util/inspected.ts";
-import { sh } from "../../../../components/lib/util/shell.ts";
+} from "../../../../components/internal/util/inspected.ts";
+import { sh } from "../../../../components/internal/util/shell.ts";
 import type { EngineObjects } from "../../../../lab/recovery/engines.ts";
 import { progressOf } from "../../../../lab/recovery/pending.ts";
 import { CONTAINER, type StateResource } from "../../../../lab/recovery/state.ts";

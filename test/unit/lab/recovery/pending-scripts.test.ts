@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { abandonedCreations, keyOf } from "../../../../components/lib/pulumi/abandoned.ts";
-import { machineOf, REMOTE_COMMAND } from "../../../../components/machines/recorded.ts";
-import { assignments } from "../../../../components/shell/scriptText.ts";
+import { machineOf, REMOTE_COMMAND } from "../../../../components/host/machines/recorded.ts";
+import { abandonedCreations, keyOf } from "../../../../components/internal/pulumi/abandoned.ts";
+import { assignments } from "../../../../components/internal/shell/scriptText.ts";
 import {
   sortPendingScripts,
   withCreated,

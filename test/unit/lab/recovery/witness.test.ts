@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { AskMachine, Response } from "../../../../components/machines/knock.ts";
-import { reachIn, reachScript } from "../../../../components/machines/reach.ts";
-import { resourcesOn } from "../../../../components/machines/recorded.ts";
-import { STANDING } from "../../../../components/machines/standing.ts";
+import type { AskMachine, Response } from "../../../../components/host/machines/knock.ts";
+import { reachIn, reachScript } from "../../../../components/host/machines/reach.ts";
+import { resourcesOn } from "../../../../components/host/machines/recorded.ts";
+import { STANDING } from "../../../../components/host/machines/standing.ts";
 import { lostHosts } from "../../../../lab/recovery/lostHosts.ts";
 import { machinesIn } from "../../../../lab/recovery/missingMachines.ts";
 import type { StateResource } from "../../../../lab/recovery/state.ts";

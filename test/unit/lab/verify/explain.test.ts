@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { problem } from "../../../../components/lib/util/finding.ts";
+import { problem } from "../../../../components/internal/util/finding.ts";
 import { needsRootRows } from "../../../../lab/commands/explain/diagnosis.ts";
 import {
   explanation,

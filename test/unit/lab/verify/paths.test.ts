@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostId, nodeId, parseNodeId } from "../../../../components/lib/util/nodeId.ts";
+import { hostId, nodeId, parseNodeId } from "../../../../components/internal/util/nodeId.ts";
 import { pathBetween } from "../../../../lab/verify/topology/paths.ts";
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../../../stacks/topology/topology.ts";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import type { FirewallManager } from "../../../../../components/firewall/managers.ts";
-import { readFirewall } from "../../../../../components/firewall/read.ts";
-import type { Firewall } from "../../../../../components/firewall/rules.ts";
-import { type Facts, readFacts } from "../../../../../components/shell/facts.ts";
+import type { FirewallManager } from "../../../../../components/host/firewall/managers.ts";
+import { readFirewall } from "../../../../../components/host/firewall/read.ts";
+import type { Firewall } from "../../../../../components/host/firewall/rules.ts";
+import { type Facts, readFacts } from "../../../../../components/internal/shell/facts.ts";
 import type { Network } from "../../../../../lab/hosts/networks.ts";
 
 /**

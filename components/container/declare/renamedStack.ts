@@ -1,0 +1,51 @@
+import * as pulumi from "@pulumi/pulumi";
+import { withoutDependencies } from "../../internal/pulumi/gated.ts";
+import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { ownerOf } from "../../internal/util/identity.ts";
+import { isAnonymous, type Mounts } from "../args/mounts.ts";
+import { renamedStackProblem, type Storage } from "../volume/renamedStack.ts";
+import type { ContainerContext } from "./context.ts";
+import { recordedStep } from "./steps.ts";
+
+/**
+ * Throws if the container's named volumes or writable folders change along with the stack's name.
+ * Otherwise returns the variables that the step `volumes` records for the next comparison. The
+ * step has the storage too, because a refused update may already have deleted the container
+ * together with its network.
+ */
+export async function guardAgainstRename(
+  context: ContainerContext,
+): Promise<pulumi.Output<Record<string, string>>> {
+  const { component, inputs, old = {} } = context;
+  const { OWNER, STORAGE } = (await recordedStep(context, "volumes"))?.environment ?? {};
+  const owner = ownerOf(ownIdentity());
+  const storage = pulumi
+    .output({ volumes: inputs.volumes, mounts: inputs.mounts })
+    .apply(storageOf);
+  const problem = renamedStackProblem({
+    formerOwner: OWNER,
+    owner,
+    former: STORAGE === undefined ? storageOf(old) : JSON.parse(STORAGE),
+    planned: (await valueIfKnown(storage)) ?? [],
+  });
+  if (problem) throw refusal(problem, component);
+  return withoutDependencies(storage).apply(
+    (known): Record<string, string> =>
+      known.length === 0 ? {} : { OWNER: owner, STORAGE: JSON.stringify(known) },
+  );
+}
+
+function storageOf({ volumes, mounts }: Mounts): Storage[] {
+  const storage: Storage[] = [];
+  for (const { volumeName, hostPath, readOnly } of volumes ?? []) {
+    if (volumeName) storage.push({ kind: "volume", value: volumeName });
+    if (hostPath && !readOnly) storage.push({ kind: "folder", value: hostPath });
+  }
+  for (const { type, source, readOnly } of mounts ?? []) {
+    if (!source || isAnonymous(source)) continue;
+    if (type === "volume") storage.push({ kind: "volume", value: source });
+    if (type === "bind" && !readOnly) storage.push({ kind: "folder", value: source });
+  }
+  return storage;
+}

@@ -1,0 +1,89 @@
+import { local } from "@pulumi/command";
+import * as pulumi from "@pulumi/pulumi";
+import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
+import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
+import { recordedChild } from "../../internal/pulumi/recorded.ts";
+import { valueIfKnown, withFinalTransformation } from "../../internal/pulumi/sdk.ts";
+import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
+import type { ContainerContext } from "./context.ts";
+
+// Declares the helper steps of a `Container`: child resources that run before or after the
+// `docker.Container`. Each step is named after the component, with a suffix such as `-ready`.
+
+export const recordedStep = ({ urns }: Pick<ContainerContext, "urns">, suffix: string) =>
+  recordedChild<pulumi.Unwrap<local.CommandArgs>>(urns, "command:local:Command", `-${suffix}`);
+
+/**
+ * Declares a helper step of a `Container`. The program's transformations may change the step's
+ * options, but changes to the step's inputs are undone, because programs use transformations to add
+ * inputs that are meant for the container.
+ */
+export function declareContainerStep<Args extends object, Made>(
+  { component, name, opts }: ContainerContext,
+  suffix: string,
+  Kind: new (name: string, args: Args, opts: pulumi.CustomResourceOptions) => Made,
+  args: Args,
+  own: pulumi.CustomResourceOptions = {},
+): Made {
+  let props: pulumi.Inputs = {};
+  const remember: pulumi.ResourceTransformation = (given) => {
+    props = { ...given.props };
+    return undefined;
+  };
+  const provider = (Kind as unknown) === local.Command ? commandOptions(component) : undefined;
+  const options = {
+    ...provider,
+    parent: component,
+    deletedWith: opts?.deletedWith,
+    transformations: [remember],
+    ...own,
+  };
+  const restore: pulumi.ResourceTransformation = ({ opts }) => ({
+    props,
+    opts: { ...opts, protect: own.protect ?? opts.protect },
+  });
+  return withFinalTransformation(
+    component,
+    restore,
+    () => new Kind(`${name}-${suffix}`, args, options),
+  );
+}
+
+/**
+ * Marks `value` as secret if the engine's connection settings are secret. Use this for inputs that
+ * reveal how to reach the engine.
+ */
+const asSecretAsEngine = <T>({ engine }: ContainerContext, value: T): pulumi.Input<T> =>
+  engine?.shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
+
+const FUNCTIONS = readScriptWithoutComments(new URL("../watch/repair.sh", import.meta.url));
+
+/**
+ * Declares a Command resource that repairs a container with docker commands, and waits for the
+ * resource. Most containers never need a repair, so the resource is first declared when there are
+ * commands to run. From then on the resource is always declared, or the next update would show its
+ * deletion as a change.
+ */
+export async function runRepairStep(
+  context: ContainerContext,
+  suffix: string,
+  commands: readonly string[],
+  dependsOn = context.opts?.dependsOn,
+): Promise<void> {
+  const last = await recordedStep(context, suffix);
+  if (commands.length === 0 && !last) return;
+  context.isRepaired = true;
+  const { interpreter = [], environment = {} } = context.engine?.shell ?? {};
+  const inputs = {
+    interpreter: asSecretAsEngine(context, [...interpreter]),
+    environment: asSecretAsEngine(context, environment),
+    create: `sh -s ${suffix} ${runCountOf(last) + 1}`,
+    stdin: [FUNCTIONS, ...commands].join("\n"),
+    logging: "stderr" as const,
+  };
+  const repairStep =
+    commands.length > 0
+      ? declareContainerStep(context, suffix, local.Command, inputs, { dependsOn })
+      : declareContainerStep(context, suffix, local.Command, {}, IDLE);
+  await valueIfKnown(repairStep.urn);
+}

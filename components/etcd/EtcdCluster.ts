@@ -1,0 +1,103 @@
+import * as pulumi from "@pulumi/pulumi";
+import { withAfter } from "../internal/compat/firstRelease.ts";
+import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
+import { noteHarmless } from "../internal/pulumi/independent.ts";
+import type { EtcdClusterArgs, EtcdClusterMember } from "./args/args.ts";
+import { withAcceptedFlags } from "./args/harmfulFlags.ts";
+import { clientUrl, type MemberIdentity, peerUrl } from "./args/settings.ts";
+import { type Cluster, validateCluster } from "./args/validate.ts";
+import { issueCertificates } from "./certificates/certificates.ts";
+import { startMembers } from "./members/members.ts";
+import { describeQuorum, waitForQuorum } from "./members/quorum.ts";
+import { recordMembers } from "./members/roster.ts";
+import { createToken } from "./members/token.ts";
+
+export type { EtcdClusterArgs, EtcdClusterMember };
+
+/**
+ * An etcd cluster. Unless `enableV2` is false, the cluster serves the v2 API that Docker's cluster
+ * store needs. Unless `tls` is false, members and clients use TLS.
+ *
+ * All members of a new cluster start at the same time. In a running cluster, members are added,
+ * changed and removed one at a time, and the preview shows how the change affects the quorum.
+ * Changing to an even number of members causes a warning, because such a cluster tolerates no more
+ * failures than a cluster with one member fewer.
+ *
+ * Every preview and update checks that the members form one cluster, hold the same data, and have
+ * no alarm. A fault shows as drift, and `up` fails with a fix (docs/guides/operating-etcd.md).
+ *
+ * @example
+ * ```ts
+ * import { EtcdCluster } from "dockernet";
+ *
+ * const member = (memberName: string, address: string, hostKey: string) =>
+ *   ({ memberName, address, host: { kind: "ssh", connection: { host: address, hostKey } } }) as const;
+ * export const { clientUrls } = new EtcdCluster("etcd", {
+ *   members: [member("node1", "10.0.0.11", "ssh-ed25519 AAAA…"), member("node2", "10.0.0.12", "ssh-ed25519 AAAA…")],
+ * });
+ * ```
+ */
+export class EtcdCluster extends pulumi.ComponentResource {
+  /** Client URL of each member, by member name. Resolves once every member has a quorum. */
+  readonly clientUrls: pulumi.Output<Record<string, string>>;
+  /** @internal */
+  get endpoints(): EtcdCluster["clientUrls"] {
+    return this.clientUrls;
+  }
+  /** Peer URL of each member, by member name. Resolves once every member has a quorum. */
+  readonly peerUrls: pulumi.Output<Record<string, string>>;
+  /**
+   * A readable summary of the members, the quorum size and the number of failures that the cluster
+   * tolerates. The value is known during a preview, so export it from the stack to see the effect
+   * of changing `members`.
+   */
+  readonly quorum: pulumi.Output<string>;
+  /**
+   * The cluster's CA certificates, as concatenated PEM; empty without TLS. Resolves once every
+   * member has a quorum.
+   */
+  readonly caCertificate: pulumi.Output<string>;
+  /** The certificate that etcd clients authenticate with, in PEM; empty without TLS. */
+  readonly clientCertificate: pulumi.Output<string>;
+  /** The private key of `clientCertificate`, in PEM; a secret. Empty without TLS. */
+  readonly clientKey: pulumi.Output<string>;
+  /**
+   * The cluster's token, which is unique even among clusters with the same members. Adding or
+   * removing members does not change the token.
+   */
+  readonly token: pulumi.Output<string>;
+
+  constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
+    noteHarmless(this, withAfter(opts, args.after));
+    const options = childOptions(withAfter(opts, args.after), { parent: this });
+    const cluster = withAcceptedFlags(validateCluster(this, name, args, options));
+    const token = createToken(cluster);
+    const certificates = issueCertificates(cluster, token);
+    const membership = recordMembers(cluster, token);
+    const members = startMembers(cluster, token, certificates, membership);
+    const quorumReached = waitForQuorum(cluster, token, membership, members);
+
+    const afterQuorum = <T>(value: pulumi.Input<T>) =>
+      gatedExceptInPreview(withoutDependencies(value), quorumReached);
+    this.token = token;
+    this.quorum = withoutDependencies(describeQuorum(cluster, opts?.parent));
+    this.clientUrls = afterQuorum(urlsByMember(cluster, clientUrl));
+    this.peerUrls = afterQuorum(urlsByMember(cluster, peerUrl));
+    this.caCertificate = afterQuorum(certificates?.client.caCertificate ?? "");
+    this.clientCertificate = afterQuorum(certificates?.client.certificate ?? "");
+    this.clientKey = afterQuorum(certificates?.client.key ?? "");
+    const { clientUrls, peerUrls, quorum, caCertificate, clientCertificate, clientKey } = this;
+    const credentials = { caCertificate, clientCertificate, clientKey };
+    this.registerOutputs({ clientUrls, peerUrls, token, quorum, ...credentials });
+  }
+}
+
+const urlsByMember = (
+  { identities }: Cluster,
+  urlOf: (member: MemberIdentity) => string,
+): pulumi.Output<Record<string, string>> =>
+  identities.apply((members) =>
+    Object.fromEntries(members.map((member) => [member.memberName, urlOf(member)])),
+  );

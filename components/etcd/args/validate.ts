@@ -1,0 +1,139 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { refuseDeadEtcdLeavers } from "../../host/access/leavers.ts";
+import { isGone } from "../../host/machines/host.ts";
+import { checked } from "../../internal/pulumi/checked.ts";
+import { gated } from "../../internal/pulumi/gated.ts";
+import { refusal } from "../../internal/pulumi/sdk.ts";
+import { urlVariable } from "../../internal/pulumi/urlVariable.ts";
+import { wholeNumberProblem } from "../../internal/util/numbers.ts";
+import { PORTS } from "../../internal/util/ports.ts";
+import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
+import { flagsProblem } from "./flags.ts";
+import {
+  etcdClusterSizeProblem,
+  type MemberIdentity,
+  membersProblem,
+  sourceProblem,
+  sourceVariables,
+} from "./settings.ts";
+
+/** The validated arguments of an `EtcdCluster`, with their defaults. */
+export interface Cluster
+  extends Required<
+    Pick<
+      EtcdClusterArgs,
+      "members" | "tls" | "continueFrom" | "quorumTimeoutSec" | "supervisor" | "owner"
+    >
+  > {
+  readonly component: pulumi.Resource;
+  readonly name: string;
+  /** The options for the component's children. */
+  readonly options: pulumi.ResourceOptions;
+  /** The name, address and ports of each entry of `members`. */
+  readonly identities: pulumi.Output<Required<MemberIdentity>[]>;
+  /** `identities` without the hosts that are gone for good, unless all hosts are gone. */
+  readonly livingIdentities: pulumi.Output<Required<MemberIdentity>[]>;
+  readonly firstLivingMember: EtcdClusterMember;
+  readonly tokenPrefix: pulumi.Output<string>;
+  readonly validity: pulumi.Output<{ rotation: string; days: number }>;
+  readonly flags: pulumi.Output<Record<string, string>>;
+  /** The variables that tell install.sh which etcd to install. */
+  readonly installation: Readonly<Record<string, pulumi.Input<string>>>;
+}
+
+/** Throws for a wrong plain argument. An argument that is an output is checked once it is known. */
+export function validateCluster(
+  component: pulumi.Resource,
+  name: string,
+  args: EtcdClusterArgs,
+  options: pulumi.ResourceOptions,
+): Cluster {
+  const { members, source, enableV2, tls = true, continueFrom = "" } = args;
+  const { rotation = "", certificateDays: days = 365 } = args;
+  // The archive's URL is the only part of `source` that may be a Pulumi output. Split the URL
+  // off, so that the rest can be validated synchronously.
+  const release = source?.kind === "archive" ? { ...source, url: undefined } : source;
+  const url = source?.kind === "archive" ? source.url : undefined;
+  const areAllGone = members.every(({ host }) => isGone(host));
+  const isLiving = members.map(({ host }) => areAllGone || !isGone(host));
+  const firstLivingMember = members[isLiving.indexOf(true)];
+  const problem =
+    etcdClusterSizeProblem(members.length) ??
+    sourceProblem(release, enableV2) ??
+    wholeNumberProblem("quorumTimeoutSec", args.quorumTimeoutSec) ??
+    survivorProblem(continueFrom, members);
+  if (problem || !firstLivingMember)
+    throw refusal(problem ?? "expected at least one member", component);
+
+  const places = members.map((member) => placeOf(member, tls));
+  const accepted = refuseDeadEtcdLeavers(
+    name,
+    members.map(({ memberName }) => memberName),
+  );
+  const identities = gated(checked(component, places, membersProblem), accepted);
+  return {
+    component,
+    name,
+    options,
+    members,
+    identities,
+    livingIdentities: identities.apply((all) => all.filter((_, index) => isLiving[index])),
+    firstLivingMember,
+    tls,
+    continueFrom,
+    quorumTimeoutSec: args.quorumTimeoutSec ?? 60,
+    supervisor: args.supervisor ?? "systemd",
+    owner: args.owner ?? "",
+    validity: checked(component, { rotation, days }, certificatesProblem),
+    flags: checked(component, args.flags ?? {}, flagsProblem),
+    tokenPrefix: checked(component, args.tokenPrefix ?? "etcd-cluster", prefixProblem),
+    installation: { ...sourceVariables(release, enableV2), ...urlVariable(component, "etcd", url) },
+  };
+}
+
+function survivorProblem(name: string, members: readonly EtcdClusterMember[]): string | undefined {
+  const names = members.filter(({ host }) => !isGone(host)).map(({ memberName }) => memberName);
+  if (name === "" || names.includes(name)) return undefined;
+  return `expected a member to continue from, one of ${names.join(", ")}, got ${JSON.stringify(name)}`;
+}
+
+const placeOf = (
+  {
+    memberName,
+    address,
+    clientPort = PORTS.etcdClient,
+    peerPort = PORTS.etcdPeer,
+  }: EtcdClusterMember,
+  tls: boolean,
+) => ({
+  memberName,
+  address,
+  clientPort,
+  peerPort,
+  tls,
+});
+
+const prefixProblem = (prefix: string) =>
+  /^[\w-]{1,64}$/.test(prefix)
+    ? undefined
+    : "expected a token of 1 to 64 letters, digits, hyphens and underscores " +
+      `for the etcd cluster, got ${JSON.stringify(prefix)}`;
+
+/** Returns an error message if the rotation label or the certificates' lifetime is invalid. */
+function certificatesProblem({
+  rotation,
+  days,
+}: {
+  readonly rotation: string;
+  readonly days: number;
+}) {
+  if (!/^[\w.-]{0,64}$/.test(rotation)) {
+    return (
+      "expected only letters, digits, dots, hyphens and underscores for the rotation, " +
+      `got ${JSON.stringify(rotation)}`
+    );
+  }
+  return Number.isInteger(days) && days >= 1 && days <= 3650
+    ? undefined
+    : `expected certificates to be valid for 1 to 3650 days, got ${days}`;
+}

@@ -1,0 +1,147 @@
+# shellcheck shell=sh
+# Issues the certificates of an etcd cluster. Runs on the workstation, and Pulumi keeps the output
+# in its state as a secret.
+#
+# The output has these lines, with every certificate and key in base64:
+#   settings -ROTATION DAYS              the settings that the certificates were issued with
+#   former CERTIFICATE                   the CA from before the last rotation
+#   ca CERTIFICATE KEY                   the CA that signed the current certificates
+#   next CERTIFICATE KEY                 the CA that takes over at the next rotation
+#   client CERTIFICATE KEY               the certificate for etcd's clients
+#   member NAME ADDRESS CERTIFICATE KEY  the certificate of one member
+#
+# etcd members and Docker engines trust the former, the current and the next CA. So a CA rotation
+# needs only one pass over the hosts: hosts with a new certificate and hosts with an old certificate
+# trust each other.
+#
+# Variables:
+#   MEMBERS                one "NAME ADDRESS" line per member
+#   ROTATION               a label; changing the label renews all certificates. May be empty
+#   KEEPS_CA               "yes" if a new ROTATION must not change the CA, because a member does not
+#                          trust the next CA yet (rotation.ts); may be empty
+#   DAYS                   how long certificates are valid
+#   TOKEN                  the cluster's token
+#   DISCARDED              serial numbers of certificates to replace; may be empty
+#   PULUMI_COMMAND_STDOUT  previous output of up; certificates that still match the settings are
+#                          reused
+# shellcheck source=components/host/library/prelude.sh
+. ../../host/library/prelude.sh
+# shellcheck source=components/host/library/text.sh
+. ../../host/library/text.sh
+# shellcheck source=components/etcd/scripts/names.sh
+. ../scripts/names.sh
+# shellcheck source=components/etcd/certificates/issue.sh
+. ./issue.sh
+
+SUBJECT="certificates of the etcd cluster"
+
+check() { require_program openssl openssl; }
+
+up() {
+  local output
+  umask 077
+  # Print the keys only after everything has succeeded, because Pulumi's error for a failed command
+  # repeats the command's output.
+  output=$(print_certificates)
+  echo "$output"
+}
+
+down() { :; }
+
+print_certificates() {
+  local reusable_lines last_ca last_settings
+  # $dockernet_scratch is this run's private temporary folder. verbs.sh removes the folder even
+  # after a failure or a timeout.
+  cd "${dockernet_scratch:?}" || exit
+  reusable_lines=$(list_reusable_lines) || exit
+  read_authorities "$reusable_lines"
+  # If the rotation label or the certificates' lifetime has changed, reissue every certificate, even
+  # if the CA stays the same.
+  last_ca=$(print_entry "$reusable_lines" ca)
+  last_settings=$(print_entry "$reusable_lines" settings)
+  if [ -z "$last_ca" ] || [ "$last_settings" != "-${ROTATION?} $DAYS" ]; then reusable_lines=; fi
+  echo "settings -$ROTATION $DAYS"
+  if [ -n "$former_ca" ]; then echo "former $former_ca"; fi
+  echo "ca $current_ca"
+  echo "next $next_ca"
+  save_signing_authority "$current_ca" || exit
+  print_client_line "$reusable_lines"
+  print_member_lines "$reusable_lines"
+}
+
+# Prints this script's previous output, without the certificates that etcd would reject.
+list_reusable_lines() {
+  local line
+  echo "${PULUMI_COMMAND_STDOUT:-}" | while read -r line; do
+    if is_reusable_line "$line"; then echo "$line"; fi
+  done
+}
+
+# is_reusable_line LINE: false for a certificate that is not valid yet (serial numbers in
+# DISCARDED), or that has explicit curve parameters instead of a named curve. Earlier releases used
+# `openssl genpkey`, which writes explicit parameters under LibreSSL.
+is_reusable_line() {
+  local certificate description serial
+  case $1 in
+  "member "*) certificate=${1#member * * } ;;
+  "former "* | "ca "* | "next "* | "client "*) certificate=${1#* } ;;
+  *) return 0 ;;
+  esac
+  description=$(print_certificate_text "${certificate%% *}") ||
+    refuse "openssl could not read a certificate from the Pulumi state"
+  serial=$(echo "$description" | sed -n 's/^serial=//p') || exit
+  if contains "$description" "Field Type:"; then return 1; fi
+  ! has_word "${DISCARDED-}" "${serial:-none}"
+}
+
+# print_entry LINES WORDS: finds the first line that begins with WORDS, and prints the rest of the
+# line. Prints nothing if there is no such line.
+print_entry() {
+  local lines="$NEWLINE$1" beginning="$NEWLINE$2 "
+  local rest
+  contains "$lines" "$beginning" || return 0
+  rest=${lines#*"$beginning"}
+  echo "${rest%%"$NEWLINE"*}"
+}
+
+# read_authorities LINES: sets former_ca to a certificate or to nothing, and current_ca and next_ca
+# to "CERTIFICATE KEY". Creates the CAs that LINES lack, and rotates the CAs if that is due.
+read_authorities() {
+  former_ca=$(print_entry "$1" former)
+  current_ca=$(print_entry "$1" ca)
+  next_ca=$(print_entry "$1" next)
+  [ -n "$next_ca" ] || next_ca=$(issue_authority) || exit
+  if [ -z "$current_ca" ]; then
+    current_ca=$(issue_authority) || exit
+  elif is_rotation_due "$1"; then
+    former_ca=${current_ca%% *}
+    current_ca=$next_ca
+    next_ca=$(issue_authority) || exit
+  fi
+}
+
+# is_rotation_due LINES
+is_rotation_due() {
+  local last_settings
+  last_settings=$(print_entry "$1" settings)
+  case $last_settings in "-$ROTATION "*) return 1 ;; esac
+  [ -z "${KEEPS_CA-}" ]
+}
+
+# print_client_line REUSABLE_LINES
+print_client_line() {
+  local pair
+  pair=$(print_entry "$1" client)
+  [ -n "$pair" ] || pair=$(issue_leaf client etcd-client) || exit
+  echo "client $pair"
+}
+
+# print_member_lines REUSABLE_LINES
+print_member_lines() {
+  local name address pair
+  echo "${MEMBERS:?}" | while read -r name address; do
+    pair=$(print_entry "$1" "member $name $address")
+    [ -n "$pair" ] || pair=$(issue_leaf member "$MEMBER_CN" "$address") || exit
+    echo "member $name $address $pair"
+  done
+}

@@ -1,0 +1,73 @@
+import * as pulumi from "@pulumi/pulumi";
+import { vmSerialOf } from "../../host/access/vm.ts";
+import { HostScript } from "../../host/HostScript.ts";
+import { labRecoverCommand } from "../../internal/pulumi/commandLines.ts";
+import { logInfo, logWarning } from "../../internal/pulumi/log.ts";
+import { recordedAs } from "../../internal/pulumi/recorded.ts";
+import { evenSizeWarning, memberLine, quorumText } from "../args/settings.ts";
+import type { Cluster } from "../args/validate.ts";
+import type { EtcdMember } from "../EtcdMember.ts";
+import { slownessVariable } from "./members.ts";
+import type { Membership } from "./roster.ts";
+
+/** Extra time for slow elections, the verdict and the removal of members, in seconds. */
+const MARGIN_SEC = 900;
+
+/** Returns an output that resolves once every member is healthy, and all have the same data. */
+export function waitForQuorum(
+  cluster: Cluster,
+  token: pulumi.Output<string>,
+  { rosterDigest, chosen }: Membership,
+  members: readonly EtcdMember[],
+): pulumi.Output<string> {
+  const { name, firstLivingMember, livingIdentities, quorumTimeoutSec, options } = cluster;
+  const starts = pulumi.all(members.map(({ started }) => started));
+  const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
+  const serials = pulumi.all(cluster.members.map(({ host }) => vmSerialOf(host)));
+  const rerunTriggers = {
+    ROSTER: rosterDigest,
+    STARTED: starts.apply((lines) => lines.join("")),
+    REPAIRS: repairCounts.then((counts) => counts.join(" ")),
+    MACHINES: serials.apply((all) => all.join(" ")),
+  };
+  const { stdout } = new HostScript(
+    `${name}-quorum`,
+    {
+      host: firstLivingMember.host,
+      script: new URL("../scripts/quorum.sh", import.meta.url),
+      variables: {
+        NAME: firstLivingMember.memberName,
+        PEERS: livingIdentities.apply((all) => all.map(memberLine).join("\n")),
+        TOKEN: token,
+        SUPERVISOR: cluster.supervisor,
+        OWNER: cluster.owner,
+        LAB_RECOVER: labRecoverCommand(),
+        CHOSEN: chosen,
+        SLOWNESS: slownessVariable(cluster),
+        TIMEOUT: String(quorumTimeoutSec),
+        ...rerunTriggers,
+      },
+      timeoutSec: quorumTimeoutSec + MARGIN_SEC,
+      spansHosts: true,
+    },
+    // Run nothing when this resource is deleted: quorum.sh has nothing to undo, and when
+    // quorum.sh moves to another member's host, the previous host may be unreachable.
+    { ...options, retainOnDelete: true },
+  );
+  return stdout;
+}
+
+/** Returns the summary of the quorum. Logs a changed summary, and warns of a new even size. */
+export function describeQuorum(
+  { component, name, members, livingIdentities }: Cluster,
+  parent: pulumi.Resource | undefined,
+): pulumi.Output<string> {
+  return livingIdentities.apply(quorumText).apply(async (summary) => {
+    const last = await recordedAs<{ quorum: string }>("dockernet:index:EtcdCluster", name, parent);
+    if (last?.quorum === summary) return summary;
+    if (last?.quorum !== undefined) await logInfo(`etcd cluster ${name}: ${summary}`, component);
+    const warning = evenSizeWarning(members.length);
+    if (warning) await logWarning(`etcd cluster ${name}: ${warning}`, component);
+    return summary;
+  });
+}

@@ -1,0 +1,50 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { LastRun } from "../../host/access/lastRun.ts";
+import { HostScript } from "../../host/HostScript.ts";
+import { gated } from "../../internal/pulumi/gated.ts";
+import { recordedChild } from "../../internal/pulumi/recorded.ts";
+import { possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { recordedOutput } from "../../internal/shell/frame.ts";
+import { prefixOfToken } from "../args/settings.ts";
+import type { Cluster } from "../args/validate.ts";
+import { firstReleaseEtcdToken } from "../compat/firstReleaseToken.ts";
+import { refuseRenamedPrefix } from "./renamedStack.ts";
+
+/**
+ * Generates the cluster token once and keeps it in the Pulumi state, so that the token survives
+ * the loss of any member.
+ */
+export function createToken(cluster: Cluster): pulumi.Output<string> {
+  const { name, options } = cluster;
+  const tokenPrefix = gated(cluster.tokenPrefix, refuseRenamedPrefix(cluster));
+  const formerToken = firstReleaseEtcdToken(name, tokenPrefix);
+  const { stdout } = new HostScript(
+    `${name}-creation`,
+    {
+      script: new URL("../scripts/creation.sh", import.meta.url),
+      variables: { PREFIX: tokenPrefix, FORMER: formerToken },
+      identity: ["PREFIX"],
+      livesOn: [],
+      once: true,
+      previousOutput: true,
+      expected: "[A-Za-z0-9_-]+-[0-9a-f]{12}",
+    },
+    options,
+  );
+  if (!pulumi.runtime.isDryRun()) return stdout;
+  return pulumi.output(formerToken).apply((token) => (token ? pulumi.output(token) : stdout));
+}
+
+/**
+ * Returns the token in the Pulumi state, without waiting for the token's step. Returns undefined
+ * for a new cluster, which a changed `tokenPrefix` also makes.
+ */
+export async function keptToken(cluster: Cluster): Promise<string | undefined> {
+  const { component, name, tokenPrefix } = cluster;
+  const urns = await possibleUrns(component);
+  const step = await recordedChild<LastRun>(urns, "command:local:Command", "-creation");
+  if (!step?.stdout) return (await firstReleaseEtcdToken(name, tokenPrefix)) || undefined;
+  const token = recordedOutput(step.stdout).trim();
+  const prefix = await valueIfKnown(tokenPrefix);
+  return prefix === undefined || prefix === prefixOfToken(token) ? token : undefined;
+}

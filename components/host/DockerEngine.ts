@@ -1,0 +1,130 @@
+import * as pulumi from "@pulumi/pulumi";
+import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { noteHarmless } from "../internal/pulumi/independent.ts";
+import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { refusal } from "../internal/pulumi/sdk.ts";
+import { urlVariable } from "../internal/pulumi/urlVariable.ts";
+import { parseAssignments } from "../internal/shell/scriptText.ts";
+import { ownerOf } from "../internal/util/identity.ts";
+import { type LastRun, lastRunOf, resourceNameOf } from "./access/lastRun.ts";
+import { peersProblem, peerVariables } from "./docker/peers.ts";
+import { type DockerArchive, engineSourceProblem, engineVariables } from "./docker/source.ts";
+import { type Host, HostScript } from "./HostScript.ts";
+
+export interface DockerEngineArgs {
+  /**
+   * The host that needs a Docker engine. Installing an engine requires systemd and root. If the
+   * host has `sudo` set, the SSH user is added to the group `docker`.
+   */
+  readonly host: Host;
+  /**
+   * True if the engine is for a {@link ClusterStoreEngine}, which needs Docker 20.10. That version
+   * is unmaintained, so use this option only for labs.
+   * @default false
+   */
+  readonly clusterStore?: boolean;
+  /**
+   * True if the distribution's Docker package is acceptable in any version from 20.10 on, which is
+   * enough for the single-host labs.
+   * @internal
+   */
+  readonly anyVersion?: boolean;
+  /**
+   * The archive to install if the distribution's package `docker.io` has the wrong version. The
+   * package must be 20.10 for a cluster store, and 25 or newer otherwise.
+   * @default - Docker's official static archive
+   */
+  readonly archive?: DockerArchive;
+  /**
+   * IPv4 addresses that the host must still be able to reach, in addition to the SSH client's
+   * address. If Docker's default subnets would cover one of these addresses, a newly installed
+   * engine gets different address pools in daemon.json. An existing engine whose bridge already
+   * covers one of the addresses is refused.
+   * @default - none
+   */
+  readonly peers?: readonly string[];
+  /**
+   * Owner mark to record on the host if this resource installs the engine.
+   * @default - `PROJECT/STACK` of the program
+   */
+  readonly owner?: pulumi.Input<string>;
+}
+
+/** Time limit, in seconds: cloud-init, another apt process and a download may each take minutes. */
+const INSTALL_SEC = 1800;
+
+/**
+ * Installs a Docker engine on a host that has none, together with the engine's prerequisites:
+ * iptables, the AppArmor parser, a systemd unit and the group `docker`. An existing engine of any
+ * version is left unchanged, and an engine that this resource installed is never upgraded.
+ *
+ * A new engine keeps at most 100 MB of logs for each container, unless the host already has a
+ * daemon.json, or the engine is for a cluster store on a host without python3.
+ *
+ * Deleting this resource removes the engine, with its images and packages, if this resource
+ * installed the engine. An engine that still has containers or volumes stays installed, and a
+ * message says so.
+ *
+ * Resources that use the engine must list this resource in `dependsOn`.
+ *
+ * @example
+ * ```ts
+ * import { DockerEngine, SwarmCluster } from "dockernet";
+ *
+ * const address = "10.0.0.11";
+ * const host = { kind: "ssh", connection: { host: address, hostKey: "ssh-ed25519 AAAA…" } } as const;
+ * const engine = new DockerEngine("node1", { host });
+ * new SwarmCluster("swarm", { nodes: [{ nodeName: "node1", address, role: "manager", host }] }, { dependsOn: engine });
+ * ```
+ */
+export class DockerEngine extends pulumi.ComponentResource {
+  /**
+   * The engine's version when the setup script last ran, or `unknown` if the host has no `dockerd`.
+   */
+  readonly version: pulumi.Output<string>;
+
+  constructor(name: string, args: DockerEngineArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("dockernet:index:DockerEngine", name, {}, componentOptions(opts));
+    const { url, ...archive } = args.archive ?? {};
+    const { peers = [] } = args;
+    const source = { clusterStore: args.clusterStore, anyVersion: args.anyVersion, archive };
+    const problem = engineSourceProblem(source) ?? peersProblem(peers);
+    if (problem) throw refusal(problem, this);
+    noteHarmless(this, opts);
+
+    const owner = pulumi.output(args.owner).apply((given) => given || ownerOf(ownIdentity()));
+    const lastRun = lastRunOf(resourceNameOf(name, args.host), args.host, this);
+    const script = new HostScript(
+      name,
+      {
+        host: args.host,
+        script: new URL("docker/engine.sh", import.meta.url),
+        variables: {
+          OWNER: owner,
+          FORMER_OWNER: owner.apply(async (known) => formerOwnerOf(known, await lastRun)),
+          ...engineVariables(source),
+          ...peerVariables(peers),
+          ...urlVariable(this, "Docker", url),
+        },
+        determinedBy: [],
+        timeoutSec: INSTALL_SEC,
+        expected: "[A-Za-z0-9.+~:_-]+",
+        // When this DockerEngine moves to another host, uninstall Docker from the old host at the
+        // end of the update, after the containers and networks on that host are gone.
+        overlaps: true,
+      },
+      childOptions(opts, { parent: this }),
+    );
+
+    // A secret archive URL makes Pulumi mark the script's output as secret, but the version is
+    // public.
+    this.version = pulumi.unsecret(script.stdout);
+    this.registerOutputs({ version: this.version });
+  }
+}
+
+/** The former owner stays among the variables, or the next update would run the script again. */
+function formerOwnerOf(owner: string, last: LastRun | undefined): string {
+  const { OWNER = owner, FORMER_OWNER = "" } = parseAssignments(last?.stdin ?? "");
+  return OWNER === owner ? FORMER_OWNER : OWNER;
+}

@@ -1,0 +1,110 @@
+# shellcheck shell=sh
+# Turns the claims on this host into one iptables chain. Each step of a stack that wants the guard
+# has a claim: a file with these lines.
+#   port PROTOCOL NUMBER       a port to close
+#   admit SOURCE DESTINATION   senders that may use the ports, at an address of this host
+#
+# The chain never accepts a packet, so the host's own firewall still judges the admitted packets.
+# restore.sh runs these functions without `set -e`, so each function checks its commands itself.
+# shellcheck source=components/host/library/text.sh
+. ../library/text.sh
+
+STATE=/var/lib/dockernet-guard
+# The removal of an engine deletes the chains whose names begin with DOCKER, so use lower case.
+CHAIN=dockernet-guard
+FIREWALL_PROGRAMS=iptables
+if [ -e /proc/net/if_inet6 ]; then FIREWALL_PROGRAMS="iptables ip6tables"; fi
+
+has_claims_lock=
+
+# Stacks share the chain. The lock is on a folder that outlives the last claim.
+lock_claims() {
+  # If up fails, down runs in a subshell of the shell that still holds the lock.
+  [ -z "$has_claims_lock" ] || return 0
+  exec 9</var/lib
+  flock 9 || exit
+  has_claims_lock=yes
+}
+
+# Writes the chain for all claims. Saves a listing of each chain for the drift probe, because
+# iptables rewords the rules.
+apply_claims() {
+  local claims program admitting_rules dropping_rules listing
+  claims=$(print_claims) || return
+  dropping_rules=$(print_port_rules "$claims" "-j DROP") || return
+  for program in $FIREWALL_PROGRAMS; do
+    admitting_rules=$(print_admitting_rules "$program" "$claims") || return
+    write_chain "$program" $CHAIN "$admitting_rules$NEWLINE$dropping_rules" || return
+    listing=$(print_chain "$program" $CHAIN) || return
+    echo "$listing" >"$STATE/$program" || return
+  done
+}
+
+# Prints the lines of all claims on this host.
+print_claims() {
+  local claim_file
+  for claim_file in "$STATE"/*.claim; do
+    print_file_if_present "$claim_file" || return
+  done
+}
+
+# print_port_rules CLAIMS OPTIONS: prints a rule with the given options for each port.
+print_port_rules() {
+  local distinct_lines
+  distinct_lines=$(echo "$1" | sort -u) || return
+  echo "$distinct_lines" |
+    awk -v options="$2" '$1 == "port" { print "-p", $2, "--dport", $3, options }'
+}
+
+# print_admitting_rules PROGRAM CLAIMS: prints the rules that let the cluster's packets leave the
+# chain.
+print_admitting_rules() {
+  # Linux takes packets for any of its addresses on any interface. --limit-iface-in demands the
+  # interface that has the address, without the interface's name, which may change at a reboot.
+  local options="-m addrtype --dst-type LOCAL --limit-iface-in -j RETURN"
+  local distinct_lines
+  echo "-i lo -j RETURN"
+  # An outgoing connection may get the number of a closed port as its local port.
+  echo "-p tcp -m conntrack --ctdir REPLY -j RETURN"
+  [ "$1" = iptables ] || return 0
+  distinct_lines=$(echo "$2" | sort -u) || return
+  echo "$distinct_lines" |
+    awk -v options="$options" '$1 == "admit" { print "-s", $2, "-d", $3, options }'
+}
+
+# write_chain PROGRAM NAME RULES: replaces a chain's rules in one transaction, so that no packet
+# meets half of the rules, and makes INPUT jump to the chain.
+write_chain() {
+  local program="$1" name="$2" rules="$3"
+  local input_rules commands
+  input_rules=$("$program" --wait -S INPUT) || return
+  commands=$(echo "$rules" | sed "/^\$/d; s/^/-A $name /") || return
+  if ! has_line "$input_rules" "-A INPUT -j $name"; then
+    commands="$commands$NEWLINE-I INPUT -j $name"
+  fi
+  commit_commands "$program" ":$name - [0:0]" "$commands"
+}
+
+# print_chain PROGRAM NAME: prints a chain and the jump to the chain, as the kernel has them.
+print_chain() {
+  local all_rules
+  all_rules=$("$1" --wait -S) || return
+  echo "$all_rules" | awk -v name="$2" '$2 == name || $0 == "-A INPUT -j " name'
+}
+
+# remove_chain PROGRAM NAME
+remove_chain() {
+  local program="$1" name="$2"
+  local listing jump_deletions
+  listing=$(print_chain "$program" "$name") || return
+  [ -n "$listing" ] || return 0
+  jump_deletions=$(echo "$listing" | sed -n 's/^-A INPUT /-D INPUT /p') || return
+  commit_commands "$program" ${jump_deletions:+"$jump_deletions"} "-F $name" "-X $name"
+}
+
+# commit_commands PROGRAM LINE...: changes the table `filter` in one transaction.
+commit_commands() {
+  local program="$1"
+  shift
+  printf '%s\n' '*filter' "$@" COMMIT | "$program-restore" --wait --noflush
+}

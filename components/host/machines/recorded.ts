@@ -1,0 +1,97 @@
+import { parseSshOptions } from "../../internal/shell/providerShell.ts";
+import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { keyOf } from "../../internal/shell/sshOptions.ts";
+import { nameIn, typeIn } from "../../internal/util/urn.ts";
+import type { Login } from "./recordedLogin.ts";
+import { serialIn } from "./vmVariables.ts";
+
+// Reads from a Pulumi state which machine each resource dials. Both the Pulumi program and
+// `dockernet recover` use this file, so the two agree on what a machine is called.
+
+export const REMOTE_COMMAND = "command:remote:Command";
+export const DOCKER_PROVIDER = "pulumi:providers:docker";
+
+/** A resource of the state, with its secrets in plain text. */
+export interface Recorded {
+  readonly urn: string;
+  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
+}
+
+/** The SSH server that a resource dials. */
+export interface Machine {
+  readonly address: string;
+  readonly port: number;
+  /** Empty if the resource pins no key. */
+  readonly hostKey: string;
+  /** The name that the program has given to the host. */
+  readonly name?: string | undefined;
+  /** The value whose change replaces a script: the host's `identity`, or else its address. */
+  readonly identity?: string | undefined;
+  /** The id of the resource that has created the machine, if the program creates the machine. */
+  readonly vmId?: string | undefined;
+  /** Tells the machine from other machines that have had `vmId`. */
+  readonly vmSerial?: string | undefined;
+  readonly access:
+    | { readonly login: Login; readonly sudo: boolean }
+    | { readonly user: string; readonly sshOptions: readonly string[] };
+}
+
+export const endpointOf = ({ address, port }: Machine): string => `${address}:${port}`;
+
+export const isSameMachine = (one: Machine, other: Machine): boolean =>
+  one.hostKey === other.hostKey && endpointOf(one) === endpointOf(other);
+
+/** Returns the variables of a `HostScript`, and nothing for any other resource. */
+export const variablesOf = ({ outputs }: Recorded): Record<string, string> =>
+  parseAssignments(String(outputs?.stdin ?? ""));
+
+/** Returns the machine of a remote command, or of a Docker provider that uses SSH. */
+export function machineOf(resource: Recorded): Machine | undefined {
+  const type = typeIn(resource.urn);
+  if (type === REMOTE_COMMAND) return machineOfCommand(resource);
+  return type === DOCKER_PROVIDER ? machineOfProvider(resource) : undefined;
+}
+
+function machineOfCommand(resource: Recorded): Machine | undefined {
+  const { connection, triggers, create } = resource.outputs ?? {};
+  const login = connection as Login | undefined;
+  if (typeof login?.host !== "string") return undefined;
+  const variables = variablesOf(resource);
+  const { STEP, MACHINE } = variables;
+  // The triggers of a host that Pulumi manages do not begin with the host's identity.
+  const [identity] = Array.isArray(triggers) && MACHINE === undefined ? triggers : [];
+  return {
+    address: login.host,
+    port: login.port ?? 22,
+    hostKey: keyOf({ hostKey: login.hostKey ?? "" }),
+    name: STEP === undefined ? undefined : /@([^@]+)$/.exec(nameIn(resource.urn))?.[1],
+    identity: typeof identity === "string" ? identity : undefined,
+    vmId: MACHINE,
+    vmSerial: serialIn(variables),
+    access: { login, sudo: String(create).startsWith("sudo ") },
+  };
+}
+
+function machineOfProvider({ outputs }: Recorded): Machine | undefined {
+  const url = /^ssh:\/\/(?:(.+)@)?\[?([^@]+?)\]?(?::(\d+))?\/?$/.exec(String(outputs?.host));
+  if (!url) return undefined;
+  const [, user = "", address = "", port = 22] = url;
+  const options = outputs?.sshOpts ?? [];
+  const sshOptions = Array.isArray(options) ? options : parseSshOptions(String(options));
+  // The key of a jump host comes after the host's own key.
+  const [hostKey = ""] = /ssh-ed25519 [\w+/=]+/.exec(sshOptions.join(" ")) ?? [];
+  return { address, port: Number(port), hostKey, access: { user: decodeURI(user), sshOptions } };
+}
+
+/** Returns the resources that dial a machine. */
+export const resourcesOn = <R extends Recorded>(machine: Machine, state: readonly R[]): R[] =>
+  state.filter((resource) => {
+    const dialled = machineOf(resource);
+    return dialled !== undefined && isSameMachine(dialled, machine);
+  });
+
+/** Returns the word by which messages and `recover --lost` name a machine. */
+export function nameOfMachine(machine: Machine, state: readonly Recorded[]): string {
+  const names = resourcesOn(machine, state).map((resource) => machineOf(resource)?.name);
+  return names.find(Boolean) ?? (machine.port === 22 ? machine.address : endpointOf(machine));
+}

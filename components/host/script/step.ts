@@ -1,0 +1,157 @@
+import * as pulumi from "@pulumi/pulumi";
+import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { noteChange } from "../../internal/pulumi/probing.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { assignments, LOCAL_PREAMBLE, readScript } from "../../internal/shell/scriptText.ts";
+import { forgetFailedLogins } from "../../internal/ssh/sessions.ts";
+import { ownerOf } from "../../internal/util/identity.ts";
+import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "../access/lastRun.ts";
+import {
+  type Holder,
+  holderOf,
+  vmVariables,
+  type Whereabouts,
+  whereaboutsOf,
+} from "../access/vm.ts";
+import { type Host, isGone, type SshHost } from "../machines/host.ts";
+import type { HostScriptArgs } from "./args.ts";
+import { assessDrift, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
+import { secretsOf, withSecretNames } from "./masking.ts";
+import { receiptVariables, shortHash } from "./receipt.ts";
+import { withVerbs } from "./verbs.ts";
+
+/** The default host of a script: the workstation that runs Pulumi. */
+const LOCAL: Host = { kind: "local" };
+
+/** Everything that is known about a `HostScript` before its command resource is declared. */
+export interface Step {
+  readonly args: HostScriptArgs;
+  readonly host: Host;
+  /** The name that the Pulumi program gave to the `HostScript`. */
+  readonly name: string;
+  readonly resourceName: string;
+  /**
+   * The script's variables: those from the Pulumi program, plus built-in variables such as STEP.
+   */
+  readonly variables: Variables;
+  /** The complete script text, including variables, that the host's shell reads. */
+  readonly stdin: pulumi.Output<string>;
+  /**
+   * True if the host script is never rerun, because it only generates a value once, or because its
+   * host is marked as `gone`.
+   */
+  readonly isIdle: boolean;
+  readonly isProbed: boolean;
+  readonly hasExisted: Promise<boolean>;
+  readonly lastRun: Promise<LastRun | undefined>;
+  /** Undefined unless the program creates the script's host. */
+  readonly holder: Holder | undefined;
+  readonly whereabouts: Promise<Whereabouts>;
+}
+
+export function describeStep(
+  name: string,
+  args: HostScriptArgs,
+  { parent, retainOnDelete }: pulumi.CustomResourceOptions,
+): Step {
+  const { host = LOCAL } = args;
+  const resourceName = resourceNameOf(name, host);
+  const text = readScript(args.script);
+  const holder = holderOf(host, args.isOutsideEngine);
+  const lastRun = lastRunOf(resourceName, host, parent);
+  const given: Variables = {
+    ...args.variables,
+    ...vmVariables(host, holder),
+    ...builtInVariables(name, args),
+  };
+  const variables = withSecretNames(given, args.secretOutput === true, lastRun);
+  const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
+  const code = `${preamble}${withVerbs(text)}`;
+  const keepsReceipt = !retainOnDelete && hasObjectOnHost(args, text);
+  const owner = ownerOf(ownIdentity());
+  // The variables go into the script text and not into the command line, because every error
+  // message repeats the command line.
+  const stdin = pulumi.all(variables).apply((values) => {
+    const identity = (args.identity ?? []).map((each) => values[each]);
+    const object = [values.STEP, resourceName, identity];
+    const run = [assignments(values), code];
+    const receipt = keepsReceipt && receiptVariables(object, run, owner);
+    return `${assignments({ ...values, ...receipt })}\n${code}`;
+  });
+  const isIdle = args.once === true || isGone(args.reaches ?? host);
+  return {
+    args,
+    host,
+    name,
+    resourceName,
+    variables,
+    stdin,
+    isIdle,
+    isProbed: !isIdle && hasProbe(text),
+    hasExisted: valueIfKnown(args.hasExisted).then(Boolean),
+    lastRun,
+    holder,
+    whereabouts: lastRun.then((last) => whereaboutsOf(host, holder, last)),
+  };
+}
+
+/** A script on the workstation that has no probe only computes a value, as far as we can tell. */
+const hasObjectOnHost = (
+  { host = LOCAL, once, reaches, secretOutput }: HostScriptArgs,
+  text: string,
+): boolean => !once && !reaches && (host.kind === "ssh" || (hasProbe(text) && !secretOutput));
+
+/**
+ * Returns a script's variable STEP, which identifies the script in file names on the host. The
+ * resource's name may contain a slash or be too long. STEP changes with the names of the project and
+ * the stack.
+ */
+export function stepIdOf(name: string, script: URL): string {
+  const fileName = script.pathname.replace(/.*\//, "");
+  return shortHash(pulumi.getProject(), pulumi.getStack(), fileName, name);
+}
+
+const builtInVariables = (name: string, { script, expected }: HostScriptArgs): Variables => ({
+  STEP: stepIdOf(name, script),
+  ...(expected !== undefined && { EXPECTED: expected }),
+});
+
+/** Returns the remote host that a script runs on, or reaches from the workstation. */
+const subjectOf = ({ args, host }: Step): SshHost | undefined =>
+  args.reaches ?? (host.kind === "ssh" ? host : undefined);
+
+/**
+ * Decides whether drift on the host requires a host script to run again, although nothing in the
+ * Pulumi program has changed.
+ */
+export async function assessStepDrift(step: Step): Promise<DriftAssessment> {
+  const { args, host, stdin, isProbed, hasExisted } = step;
+  const secretsIn = (last: LastRun) => secretsOf(last, step.variables, args.secretOutput === true);
+  return assessDrift({
+    host,
+    subject: subjectOf(step),
+    last: await step.lastRun,
+    stdin,
+    isProbed,
+    hasExisted,
+    secretsIn,
+  });
+}
+
+/**
+ * Waits until a script's command resource is registered, by which time the script has run. Then
+ * outdates the earlier answers of hosts, and logs the result of the script's drift probe.
+ */
+export async function reportWhenRegistered(
+  step: Step,
+  assessed: Promise<DriftAssessment>,
+  command: pulumi.Resource,
+): Promise<void> {
+  const [assessment] = await Promise.all([assessed, valueIfKnown(command.urn)]);
+  const hasRun = !step.isIdle && (assessment.isChanged || isDrift(assessment.answer));
+  if (hasRun && !pulumi.runtime.isDryRun()) {
+    noteChange();
+    forgetFailedLogins(await valueIfKnown(subjectOf(step)?.connection.host));
+  }
+  await reportAssessment(assessment, command);
+}

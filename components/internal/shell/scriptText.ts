@@ -1,0 +1,68 @@
+import { readFileSync } from "node:fs";
+import { quote } from "../util/quote.ts";
+
+/** Matches a line that includes another shell file, along with any shellcheck directive above. */
+const INCLUDE = /^(?:# shellcheck source=\S+\n)?\. (\.{1,2}\/\S+)$/gm;
+/**
+ * Matches the shellcheck directive that starts every .sh file. The directive is stripped when files
+ * are combined into one script.
+ */
+const SHELL = /^# shellcheck shell=sh\n/;
+
+/**
+ * Redefines `echo` to print any value unchanged. The built-in `echo` of some shells, such as dash,
+ * interprets backslashes, and every shell's `echo` treats a leading `-n` as an option.
+ */
+const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
+
+function included(script: URL, seen = new Set<string>()): string {
+  if (seen.has(script.href)) return "";
+  seen.add(script.href);
+  return readFileSync(script, "utf8")
+    .replace(SHELL, "")
+    .replaceAll(INCLUDE, (_, path: string) => included(new URL(path, script), seen).trimEnd());
+}
+
+/**
+ * Reads a .sh file and prepends an `echo` function that prints any value unchanged. Each line
+ * `. ./FILE` is replaced with the contents of FILE, whose path is relative to the including file. A
+ * file is included at most once.
+ */
+export const readScript = (script: URL): string => ECHO + included(script);
+
+/**
+ * Matches an empty line or a comment line. Also matches a whole here-document, so that its lines
+ * are not mistaken for comments.
+ */
+const COMMENT = /<<'?(\w+)'?.*\n[\s\S]*?^\1$|^[ \t]*(#.*)?\n/gm;
+
+/** Removes the empty lines and comment lines of a script. Comments after code are kept. */
+export const withoutComments = (script: string): string =>
+  script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
+
+/** Reads a .sh file without its comments, for a script that the Pulumi state stores many times. */
+export const readScriptWithoutComments = (script: URL): string => withoutComments(included(script));
+
+/**
+ * Shell code that is prepended to every script that runs on the workstation, which may lack GNU's
+ * `timeout` program.
+ */
+export const LOCAL_PREAMBLE: string = readScriptWithoutComments(
+  new URL("timeout.sh", import.meta.url),
+);
+
+/** Formats variables as sh assignments, sorted by name. */
+export const assignments = (variables: Readonly<Record<string, string>>): string =>
+  Object.entries(variables)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, value]) => `${name}=${quote(value)}`)
+    .join("\n");
+
+/** Parses the `NAME='value'` lines that {@link assignments} wrote at the beginning of a script. */
+export const parseAssignments = (script: string): Record<string, string> =>
+  Object.fromEntries(
+    [...script.matchAll(/(\w+)='([^']*(?:'\\''[^']*)*)'\n/gy)].map(([, name, value = ""]) => [
+      name,
+      value.replaceAll("'\\''", "'"),
+    ]),
+  );

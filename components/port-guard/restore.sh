@@ -1,9 +1,0 @@
-# shellcheck shell=sh
-# Writes the rules of dockernet's port guard before each start of the Docker engine.
-# shellcheck source=components/shell/path.sh
-. ../shell/path.sh
-# shellcheck source=components/port-guard/rules.sh
-. ./rules.sh
-
-lock_claims || exit
-apply_claims

@@ -1,0 +1,342 @@
+import * as pulumi from "@pulumi/pulumi";
+import { refuseDeadSwarmLeavers } from "../host/access/leavers.ts";
+import { peerVariables } from "../host/docker/peers.ts";
+import { PortGuard } from "../host/guard/PortGuard.ts";
+import { HostScript } from "../host/HostScript.ts";
+import { isGone } from "../host/machines/host.ts";
+import { checked } from "../internal/pulumi/checked.ts";
+import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { gated, gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
+import { noteHarmless } from "../internal/pulumi/independent.ts";
+import { logWarning } from "../internal/pulumi/log.ts";
+import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { readScript } from "../internal/shell/scriptText.ts";
+import { ownerOf } from "../internal/util/identity.ts";
+import { wholeNumberProblem } from "../internal/util/numbers.ts";
+import { PORTS } from "../internal/util/ports.ts";
+import { checkAddresses, hasPlainAddresses } from "./cluster/checkAddresses.ts";
+import { checkJoin } from "./cluster/checkJoin.ts";
+import { declaredNodes } from "./cluster/declaredNodes.ts";
+import { refuseGuardedHandover } from "./cluster/handover.ts";
+import { leaversVariable } from "./cluster/leavers.ts";
+import { declareRejoin } from "./cluster/rejoin.ts";
+import { findRemovedNodes } from "./cluster/removedNodes.ts";
+import { refuseManagersReplacedNewFirst } from "./cluster/replacementOrder.ts";
+import {
+  dataPortProblem,
+  managersWarning,
+  nodeLine,
+  poolsProblem,
+  type SwarmNode,
+  type SwarmPlace,
+  swarmProblem,
+} from "./cluster/settings.ts";
+import { hasSurvivingManager } from "./cluster/survivors.ts";
+
+export type { SwarmNode };
+
+export interface SwarmClusterArgs {
+  /**
+   * The nodes of the swarm: 1 to 7 managers and any number of workers. The first manager creates
+   * the swarm, and the other nodes join through that manager. Changing the list adds, promotes,
+   * demotes, drains or removes nodes of the running swarm, and a node is drained before it is
+   * removed. A node whose host was lost joins again after `dockernet recover --lost`, and a first
+   * manager on a new machine joins through another manager. A node whose host is marked
+   * `gone` is removed from the swarm. A node that a person has joined stays.
+   */
+  readonly nodes: readonly SwarmNode[];
+  /**
+   * UDP port for container traffic (VXLAN), 1024 to 49151. Changing the port replaces the swarm.
+   * @default 4789 (IANA's vxlan)
+   */
+  readonly dataPort?: pulumi.Input<number>;
+  /**
+   * IPv4 address pools for networks that set no subnet. Changing the pools replaces the swarm.
+   * @default - the engine's default: 10.0.0.0/8
+   */
+  readonly pools?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * Prefix length of each subnet that the swarm allocates from `pools`.
+   * @default 24
+   */
+  readonly poolPrefix?: pulumi.Input<number>;
+  /**
+   * True to drop the packets that strangers send to the swarm's ports: 2377, 7946 and `dataPort`
+   * (docs/guides/security.md).
+   * @default true
+   */
+  readonly guardPorts?: boolean;
+  /**
+   * Further IPv4 addresses that `guardPorts` admits, such as the public address of a node that a
+   * person joins.
+   * @default - none: the nodes are admitted, and at a private address all private addresses too
+   */
+  readonly peers?: pulumi.Input<pulumi.Input<string>[]>;
+  /**
+   * The owner mark to store on each host, as `project/stack`.
+   * @default - no mark
+   */
+  readonly owner?: pulumi.Input<string>;
+  /**
+   * How long to wait for a node to become ready, and for the tasks of a removed node to move to
+   * other nodes, in seconds.
+   * @default 60
+   */
+  readonly readyTimeoutSec?: number;
+}
+
+/** The regular expression for the id of a swarm or of a swarm node. */
+const SWARM_ID = "[a-z0-9]{25}";
+/**
+ * The script that each host runs after its engine starts, to start containers that failed to attach
+ * to a swarm network.
+ */
+export const REATTACH = readScript(new URL("cluster/reattach.sh", import.meta.url));
+
+/**
+ * A cluster of Docker engines in Swarm mode. Managers keep the swarm's services and networks in a
+ * built-in Raft store, and workers only run tasks. The join token is secret, and is only ever sent
+ * in a request body. An even number of managers causes a warning.
+ *
+ * A node is refused and left unchanged if its engine uses a cluster store, live-restore or the
+ * firewall backend nftables, if its engine is in a swarm that this component did not create, or if
+ * its host does not have the node's address. A new address for a node is refused, with the steps
+ * that move the node.
+ *
+ * Several stacks may declare the same swarm, with the same nodes and no `owner`. Deleting the
+ * component makes each engine leave the swarm, unless the engine still has a container on a network
+ * of the swarm, or such a network of another stack. Managers also stay for anybody else's
+ * services and networks.
+ *
+ * @example
+ * ```ts
+ * import { SwarmCluster } from "dockernet";
+ *
+ * const node = (nodeName: string, address: string, hostKey: string, role: "manager" | "worker") =>
+ *   ({ nodeName, address, role, host: { kind: "ssh", connection: { host: address, hostKey } } }) as const;
+ * export const { clusterId } = new SwarmCluster("swarm", {
+ *   nodes: [
+ *     node("node1", "10.0.0.11", "ssh-ed25519 AAAA…", "manager"),
+ *     node("node2", "10.0.0.12", "ssh-ed25519 AAAA…", "worker"),
+ *   ],
+ * });
+ * ```
+ */
+export class SwarmCluster extends pulumi.ComponentResource {
+  /** Id of the swarm. Known once every node is ready and has its role. */
+  readonly clusterId: pulumi.Output<string>;
+  /** Id of each node in the swarm, by its name. Known once every node is ready and has its role. */
+  readonly nodeIds: pulumi.Output<Record<string, string>>;
+  /**
+   * The size of the swarm as text, such as `3 managers, 5 nodes`. Known once every node is ready
+   * and has its role.
+   */
+  readonly size: pulumi.Output<string>;
+
+  constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
+    const { nodes, readyTimeoutSec = 60 } = args;
+    checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
+    for (const node of nodes) declaredNodes().add(node);
+    const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
+    if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
+    const isGuarded = args.guardPorts !== false;
+    const declaredMembers = pulumi
+      .all([nodes.filter(isAlive).flatMap(addressesOf), args.peers ?? []])
+      .apply(([ofNodes, peers]) => [...ofNodes, ...peers]);
+    const removedIds = valueIfKnown(validPlaces).then(async () => {
+      if (isGuarded) await refuseManagersReplacedNewFirst(this, name, nodes);
+      await refuseDeadSwarmLeavers(
+        name,
+        nodes.map(({ nodeName }) => nodeName),
+      );
+      await refuseGuardedHandover(name, nodes, isGuarded ? declaredMembers : undefined);
+      await checkAddresses(this, name, nodes, opts);
+      return findRemovedNodes(this, name, nodes);
+    });
+    const accepted = removedIds.then(() => undefined);
+    const places = gated(validPlaces, accepted);
+    const addresses = places.apply((known) =>
+      known.flatMap(({ address, dataAddress }) => [address, dataAddress ?? []].flat()),
+    );
+    const managers = nodes.filter(({ role }) => role === "manager");
+    const warning = managersWarning(managers.filter(isAlive).length || 1);
+    if (warning) logWarning(`swarm ${name}: ${warning}`, this);
+    const [first, ...otherManagers] = managers;
+    if (!first) throw refusal("expected at least one member", this);
+
+    const port = checked(this, args.dataPort ?? PORTS.vxlan, dataPortProblem);
+    const pools = checked(
+      this,
+      { pools: args.pools ?? [], poolPrefix: args.poolPrefix ?? 24 },
+      ({ pools, poolPrefix }) => poolsProblem(pools, poolPrefix),
+    );
+    const shape = {
+      DATA_PORT: port.apply(String),
+      POOLS: pools.apply((known) => known.pools.join(" ")),
+      POOL_PREFIX: pools.apply((known) => String(known.poolPrefix)),
+    };
+    const members = gated(declaredMembers, accepted);
+    // Every node waits for all guards, because the other nodes must admit a node before it joins.
+    const guards = (isGuarded ? nodes : []).map(
+      (member) =>
+        new PortGuard(
+          `${name}-guard-of-${member.nodeName}`,
+          {
+            host: member.host,
+            kind: "swarm",
+            addresses: addressesOf(member),
+            members,
+            dataPort: port,
+          },
+          childOptions(opts, { parent: this }),
+        ),
+    );
+    const afterGuards = childOptions(opts, { parent: this, dependsOn: guards });
+    const memberVariables = (member: SwarmNode) => ({
+      ADDRESS: member.address,
+      DATA_ADDRESS: member.dataAddress ?? member.address,
+      OWNER: args.owner ?? "",
+      PEERS: addresses.apply((known) => peerVariables(known).PEERS),
+    });
+    const rejoined = accepted.then(async () => {
+      const step = await declareRejoin({
+        cluster: this,
+        name,
+        nodes,
+        first,
+        variables: memberVariables(first),
+        clusterOptions: opts,
+        stepOptions: afterGuards,
+      });
+      return [step?.done];
+    });
+    const node = (
+      member: SwarmNode,
+      variables: Record<string, pulumi.Input<string>>,
+      expected: string,
+    ) =>
+      new HostScript(
+        `${name}-${member.nodeName}`,
+        {
+          host: member.host,
+          script: new URL("cluster/node.sh", import.meta.url),
+          variables: {
+            ...memberVariables(member),
+            STACK: ownerOf(ownIdentity()),
+            REATTACH,
+            ...shape,
+            ...variables,
+          },
+          identity: Object.keys(shape),
+          livesOn: [],
+          spansHosts: member === first,
+          determinedBy: ["JOIN", "CLUSTER", "ADDRESS", "DATA_ADDRESS", "REMOVED"],
+          expected,
+          secretOutput: member === first,
+          ...(member === first && { hasExisted: hasSurvivingManager(this, name, otherManagers) }),
+        },
+        afterGuards,
+      ).stdout;
+    const created = node(
+      first,
+      // The script variable NODES lists all swarm nodes, so that adding a node reruns the first
+      // manager's script, which prints the current join token.
+      {
+        OTHERS: gated(addressList(otherManagers.filter(isAlive)), rejoined),
+        NODES: addressList(nodes),
+      },
+      `cluster ${SWARM_ID}|token SWMTKN-1-[a-z0-9]+-[a-z0-9]+|node ${SWARM_ID}`,
+    );
+    const printed = (word: string) => created.apply((text) => wordAfter(text, word));
+    const cluster = pulumi.unsecret(printed("cluster"));
+    const joinVariables = (member: SwarmNode) => {
+      const join = { node: member, manager: first, clusterId: cluster, dataPort: port };
+      const token = gated(printed("token"), checkJoin(this, name, join));
+      const REMOVED = removedIds.then((ids) => ids.get(member.nodeName) ?? "");
+      return { JOIN: first.address, CLUSTER: cluster, TOKEN: pulumi.secret(token), REMOVED };
+    };
+    const ids = nodes.map((member) =>
+      member === first
+        ? pulumi.unsecret(printed("node"))
+        : node(member, joinVariables(member), `node ${SWARM_ID}`).apply((text) =>
+            wordAfter(text, "node"),
+          ),
+    );
+    const roles = new HostScript(
+      `${name}-roles`,
+      {
+        host: first.host,
+        script: new URL("cluster/roles.sh", import.meta.url),
+        variables: {
+          CLUSTER: cluster,
+          NODES: pulumi
+            .all(ids)
+            .apply((all) =>
+              nodes
+                .flatMap((each, index) => (isAlive(each) ? nodeLine(all[index] ?? "", each) : []))
+                .join("\n"),
+            ),
+          LEAVERS: leaversVariable(this, name, nodes, first),
+          WITHIN: String(readyTimeoutSec),
+        },
+        expected: "[0-9]+ managers, [0-9]+ nodes",
+        spansHosts: true,
+      },
+      childOptions(opts, { parent: this }),
+    );
+    const demoted = nodes
+      .filter((member) => member !== first)
+      .map(
+        ({ nodeName, host, role = "worker" }) =>
+          new HostScript(
+            `${name}-role-of-${nodeName}`,
+            {
+              host,
+              script: new URL("cluster/demoted.sh", import.meta.url),
+              variables: {
+                ROLE: role,
+                REPAIRS: roles.repairs.then(String),
+                WITHIN: String(readyTimeoutSec),
+              },
+            },
+            childOptions(opts, { parent: this, dependsOn: [roles.command] }),
+          ).stdout,
+      );
+
+    // The step of the roles depends on every node, and so orders a destroy for the swarm's users.
+    this.size = gated(roles.stdout, withoutDependencies(demoted));
+    this.clusterId = gatedExceptInPreview(cluster, this.size);
+    this.nodeIds = gatedExceptInPreview(
+      withoutDependencies(pulumi.all(ids)).apply((all) =>
+        Object.fromEntries(nodes.map(({ nodeName }, index) => [nodeName, all[index] ?? ""])),
+      ),
+      this.size,
+    );
+    this.registerOutputs({ clusterId: this.clusterId, nodeIds: this.nodeIds, size: this.size });
+  }
+}
+
+const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);
+
+const addressesOf = ({ address, dataAddress = address }: SwarmNode): pulumi.Input<string>[] => [
+  address,
+  dataAddress,
+];
+
+const addressList = (nodes: readonly SwarmNode[]): pulumi.Output<string> =>
+  pulumi.all(nodes.map(({ address }) => address)).apply((known) => known.join(" "));
+
+const placeOf = ({ host: _, ...place }: SwarmNode): SwarmPlace => place;
+
+/**
+ * Finds the line of a script's output that begins with `word`, and returns the rest of that line.
+ * Returns an empty string if there is no such line, as in a preview with Pulumi's mocks.
+ */
+const wordAfter = (text: string, word: string): string =>
+  text
+    .split("\n")
+    .find((line) => line.startsWith(`${word} `))
+    ?.slice(word.length + 1)
+    .trim() ?? "";

@@ -1,0 +1,84 @@
+import * as pulumi from "@pulumi/pulumi";
+import { askHost } from "../../host/access/ask.ts";
+import { machineOfRun } from "../../host/access/identity.ts";
+import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
+import { awaitAddresses } from "../../host/access/lateAddresses.ts";
+import { refuseMistakenIdentity } from "../../host/access/refusals.ts";
+import { holderOf, whereaboutsOf } from "../../host/access/vm.ts";
+import { isGone } from "../../host/machines/host.ts";
+import { isPlain } from "../../internal/pulumi/checked.ts";
+import { waitsForOthers } from "../../internal/pulumi/independent.ts";
+import { logWarning } from "../../internal/pulumi/log.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { parseAssignments, readScript } from "../../internal/shell/scriptText.ts";
+import { keyOf } from "../../internal/shell/sshOptions.ts";
+import {
+  changedAddressProblem,
+  exclusionProblem,
+  isSamePair,
+  missingAddressProblem,
+  parseHostAddresses,
+  type SurveyedNode,
+} from "./addresses.ts";
+import type { HostedNode } from "./settings.ts";
+
+const ADDRESSES = readScript(new URL("addresses.sh", import.meta.url));
+
+/**
+ * Asks the hosts whose addresses are new or changed, and throws if a swarm cannot use those
+ * addresses or the host's engine. A new host that does not answer may still be booting, so node.sh
+ * checks that host.
+ */
+export async function checkAddresses(
+  cluster: pulumi.Resource,
+  name: string,
+  nodes: readonly HostedNode[],
+  opts: pulumi.ComponentResourceOptions = {},
+): Promise<void> {
+  const alive = nodes.filter(({ host }) => !isGone(host));
+  const surveys = await Promise.all(alive.map((node) => survey(cluster, name, node)));
+  const surveyed = surveys.filter((node) => node !== undefined);
+
+  const missing = surveyed.flatMap((node) => missingAddressProblem(node) ?? []);
+  const obstacles = [...missing, ...surveyed.flatMap((node) => exclusionProblem(node) ?? [])];
+  if (obstacles.length > 0) {
+    if (hasPlainAddresses(nodes) && !waitsForOthers(opts)) throw refusal(obstacles.join("\n"));
+    if (pulumi.runtime.isDryRun()) await logWarning(obstacles.join("\n"), cluster);
+  }
+  const changed = changedAddressProblem(surveyed);
+  // Nobody should dissolve a swarm for an address that the host lacks.
+  if (changed !== undefined) throw refusal(missing.join("\n") || changed);
+}
+
+/** Returns undefined if a preview does not know the node's addresses. */
+async function survey(
+  cluster: pulumi.Resource,
+  name: string,
+  { nodeName, role, host, address, dataAddress = address }: HostedNode,
+): Promise<SurveyedNode | undefined> {
+  const declared = await valueIfKnown({ nodeName, role, address, dataAddress });
+  if (!declared) return undefined;
+  const run = await lastRunOf(resourceNameOf(`${name}-${nodeName}`, host), host, cluster);
+  await refuseMistakenIdentity(host, machineOfRun(run));
+  const last = (await whereaboutsOf(host, holderOf(host), run)) === "here" ? run : undefined;
+  const { ADDRESS, DATA_ADDRESS } = parseAssignments(last?.stdin ?? "");
+  const recorded = ADDRESS ? { address: ADDRESS, dataAddress: DATA_ADDRESS ?? ADDRESS } : undefined;
+  if (recorded && isSamePair(recorded, declared)) return declared;
+
+  await awaitAddresses(host, [address, dataAddress]);
+  const printed = await askHost(host, ADDRESSES);
+  const answer = typeof printed === "string" ? parseHostAddresses(printed) : printed;
+  if (host.kind === "local") return { ...declared, answer, recorded };
+  const login = await valueIfKnown(host.connection);
+  const former = last?.connection;
+  if (!login || !former || keyOf(login) !== keyOf(former)) return { ...declared, answer };
+  const hasMoved = typeof printed === "string" && login.host !== former.host;
+  const sshMove = hasMoved ? { from: former.host, to: login.host } : undefined;
+  return { ...declared, answer, recorded, sshMove };
+}
+
+/** An address that is an output may come from a resource that changes the network, as a VPN does. */
+export const hasPlainAddresses = (nodes: readonly HostedNode[]): boolean =>
+  nodes.every(({ address, dataAddress, host }) =>
+    isPlain([address, dataAddress, host.kind === "ssh" && host.connection.host]),
+  );
