@@ -4,7 +4,6 @@ import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { satisfies } from "semver";
 import { errorTail, run } from "../components/internal/util/run.ts";
-import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import {
   cliArchive,
@@ -13,6 +12,7 @@ import {
   findArchive,
   withArchive,
 } from "./downloads.ts";
+import { build, builtBinaryPath, goProgramNamed } from "./offline/build.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { CLI_VERSION, OLDEST_CLI_VERSION } from "./versions.ts";

@@ -1,11 +1,11 @@
 import { chmodSync, copyFileSync, existsSync, mkdirSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type ComposeCommand, findCompose } from "../components/compose/read/command.ts";
-import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { type Download, withArchive } from "./downloads.ts";
 import { CHECKOUT_COMPOSE } from "./environment.ts";
 import { statusOf } from "./network.ts";
+import { build, builtBinaryPath, goProgramNamed } from "./offline/build.ts";
 import { type Step, say } from "./step.ts";
 import { COMPOSE_VERSION } from "./versions.ts";
 

@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { errorTail, run } from "../components/internal/util/run.ts";
-import { build, builtBinaryPath, goProgramNamed } from "../offline/build.ts";
 import { cacheFolder } from "./cache.ts";
 import { presentCli } from "./cli.ts";
 import {
@@ -13,6 +12,7 @@ import {
   withArchive,
 } from "./downloads.ts";
 import { accountHome } from "./home.ts";
+import { build, builtBinaryPath, goProgramNamed } from "./offline/build.ts";
 import { runOrUndefined } from "./run.ts";
 import { SetupError, type Step, say } from "./step.ts";
 import { VERSIONS } from "./versions.ts";

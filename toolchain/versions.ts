@@ -18,6 +18,6 @@ export const OLDEST_CLI_VERSION = "3.259.0";
 
 /**
  * The Docker Compose version to install. Keep this version equal to the one in
- * offline/compose/go.mod.
+ * toolchain/offline/compose/go.mod.
  */
 export const COMPOSE_VERSION = "5.5.1";

@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import pMap from "p-map";
 import { errorTail } from "../../components/internal/util/run.ts";
-import { go, goProgramNamed } from "../../offline/build.ts";
+import { go, goProgramNamed } from "../../toolchain/offline/build.ts";
 import { stream, which } from "../../toolchain/run.ts";
 import { type Count, countCommand, sum, timed } from "./count.ts";
 import { lintScripts, projectScripts } from "./linters.ts";
@@ -52,15 +52,18 @@ async function testProviders(run: Run): Promise<Count> {
   };
   return sum([
     await commands(
-      ["offline", "test/support/etcd/linearizable"].map((folder) => [
+      ["toolchain/offline", "test/support/etcd/linearizable"].map((folder) => [
         "sh",
-        "offline/gofmt.sh",
+        "toolchain/offline/gofmt.sh",
         folder,
       ]),
     ),
     ...(await pMap(["docker", "command", "linearizable"], tested, { concurrency: 1 })),
     await runSuite(
-      { name: "offline/test", files: globSync("offline/test/*.test.ts").sort() },
+      {
+        name: "toolchain/offline/test",
+        files: globSync("toolchain/offline/test/*.test.ts").sort(),
+      },
       { ...run, onResult: undefined },
     ),
   ]);

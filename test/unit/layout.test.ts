@@ -29,17 +29,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   "lab/commands/restore/command.ts": "ends with a recovery",
 };
 
-const FOLDERS = [
-  "components",
-  "stacks",
-  "lab",
-  "toolchain",
-  "offline",
-  "test",
-  "docgen",
-  "bench",
-  "examples",
-];
+const FOLDERS = ["components", "stacks", "lab", "toolchain", "test", "docgen", "bench", "examples"];
 const files = [
   "index.ts",
   ...FOLDERS.flatMap((folder) =>
@@ -245,7 +235,11 @@ describe("the layout of the sources", () => {
     assert.deepEqual(wrong("stacks/", /^(lab\/|test\/|index\.ts)/), []);
     assert.deepEqual(wrong("stacks/labs/", /^stacks\/settings\//), []);
     assert.deepEqual(wrong("stacks/values/", /^stacks\/(?!values)/), []);
-    assert.deepEqual(wrong("toolchain/", /^(lab|test)\//), []);
+    const isOfTest = (found: string) => found.startsWith("toolchain/offline/test/");
+    assert.deepEqual(
+      wrong("toolchain/", /^(lab|test)\//).filter((each) => !isOfTest(each)),
+      [],
+    );
     assert.deepEqual(wrong("lab/", /^test\//), []);
   });
 

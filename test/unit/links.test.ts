@@ -22,7 +22,11 @@ const linksOf = (from: string) =>
   }));
 
 describe("the manual", () => {
-  const pages = found("*.md", "*/README.md", "{docs,components,offline,template,examples}/**/*.md");
+  const pages = found(
+    "*.md",
+    "*/README.md",
+    "{docs,components,toolchain,template,examples}/**/*.md",
+  );
 
   it("links to existing files and headings only", () => {
     const links = pages.flatMap(linksOf);
@@ -33,7 +37,7 @@ describe("the manual", () => {
   it("contains every docs/ page and heading that a source file or another page mentions", () => {
     const sources = found(
       "*.{ts,js,yaml}",
-      "{bench,components,docgen,examples,lab,offline,template,toolchain}/**/*.{ts,js,cjs,sh,yaml}",
+      "{bench,components,docgen,examples,lab,template,toolchain}/**/*.{ts,js,cjs,sh,yaml}",
       "stacks/**/*.ts",
     );
     const named = [...sources, ...pages].flatMap((from) =>

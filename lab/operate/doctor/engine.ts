@@ -103,7 +103,7 @@ const notDockers = (name: string): Finding =>
 const hasBuiltProvider = (): boolean => pulumiHome()?.built ?? false;
 
 /**
- * The newest Docker API version that the source-built provider supports (offline/docker/api.go).
+ * The newest Docker API version that the source-built provider supports (toolchain/offline/docker/api.go).
  */
 const PROVIDER_API = "1.44";
 

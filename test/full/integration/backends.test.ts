@@ -262,7 +262,7 @@ describe("choosing an environment's state backend for a Pulumi Cloud user", func
     assert.ok(!findings.some(({ id }) => id === "passphrase"));
     await fails(bob, `npx pulumi destroy --yes -s ${team}`, fix);
     // PULUMI_DEFAULT_ORGANIZATION has the same effect as `pulumi org set-default`, a command that
-    // the stand-in CLI in offline/ lacks.
+    // the stand-in CLI in toolchain/offline/ lacks.
     assert.equal(
       await ownerOf({ ...bob, PULUMI_DEFAULT_ORGANIZATION: "acme" }, `-s ${team}`),
       "acme",

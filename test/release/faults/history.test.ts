@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { run } from "../../../components/internal/util/run.ts";
-import { build, goProgramNamed } from "../../../offline/build.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { build, goProgramNamed } from "../../../toolchain/offline/build.ts";
 import { eventually } from "../../support/assertions.ts";
 import {
   type Environment,

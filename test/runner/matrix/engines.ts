@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync }
 import { delimiter, dirname, join } from "node:path";
 import { quote } from "../../../components/internal/util/quote.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
-import { build, type GoProgram } from "../../../offline/build.ts";
 import { cacheFolder } from "../../../toolchain/cache.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { build, type GoProgram } from "../../../toolchain/offline/build.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 
 /**

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
-import { build, type GoProgram, goFolder } from "../../../offline/build.ts";
+import { build, type GoProgram, goFolder } from "../../../toolchain/offline/build.ts";
 import { serveFiles } from "../serveFiles.ts";
 
 /** A tar archive with the same layout as an official etcd release. */

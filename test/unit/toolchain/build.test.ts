@@ -8,14 +8,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { delimiter, join, relative } from "node:path";
+import { PROJECT } from "../../../toolchain/environment.ts";
 import {
   build,
   builtBinaryPath,
   GO_PROGRAMS,
   type GoProgram,
   goProgramNamed,
-} from "../../../offline/build.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
+} from "../../../toolchain/offline/build.ts";
 import { SetupError } from "../../../toolchain/step.ts";
 import { naming } from "../../support/assertions.ts";
 import { scratchFolder } from "../../support/workshop.ts";

@@ -11,9 +11,9 @@ import {
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorTail, run } from "../../../../components/internal/util/run.ts";
-import { build, go, goProgramNamed } from "../../../../offline/build.ts";
 import { aptInstall, requireAptAccess } from "../../../../toolchain/apt.ts";
 import { cacheFolder } from "../../../../toolchain/cache.ts";
+import { build, go, goProgramNamed } from "../../../../toolchain/offline/build.ts";
 import { runOrUndefined } from "../../../../toolchain/run.ts";
 import { SetupError } from "../../../../toolchain/step.ts";
 

@@ -7,11 +7,11 @@ import { join } from "node:path";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import type { PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../components/internal/util/run.ts";
-import { uniqueName } from "../../test/support/workshop.ts";
-import { engineHost } from "../../toolchain/engine.ts";
-import { runOrUndefined } from "../../toolchain/run.ts";
-import { VERSIONS } from "../../toolchain/versions.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { uniqueName } from "../../../test/support/workshop.ts";
+import { engineHost } from "../../engine.ts";
+import { runOrUndefined } from "../../run.ts";
+import { VERSIONS } from "../../versions.ts";
 import { assertMatchesSdk, type Schema, shapeFromSchema, shapeFromSdk } from "./dockerShape.ts";
 import { installTestedProvider, type TestedProvider } from "./harness.ts";
 

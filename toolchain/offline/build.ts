@@ -11,11 +11,11 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { errorTail, run } from "../components/internal/util/run.ts";
-import { cacheFolder } from "../toolchain/cache.ts";
-import { which } from "../toolchain/run.ts";
-import { SetupError } from "../toolchain/step.ts";
-import { CLI_VERSION, COMPOSE_VERSION } from "../toolchain/versions.ts";
+import { errorTail, run } from "../../components/internal/util/run.ts";
+import { cacheFolder } from "../cache.ts";
+import { which } from "../run.ts";
+import { SetupError } from "../step.ts";
+import { CLI_VERSION, COMPOSE_VERSION } from "../versions.ts";
 import { editedModules } from "./edited.ts";
 import { EDITS, LANGUAGE_HOST_EDITS } from "./edits.ts";
 
@@ -32,13 +32,13 @@ export interface GoProgram {
   readonly edits?: typeof EDITS;
 }
 
-const PROJECT = fileURLToPath(new URL("..", import.meta.url));
+const PROJECT = fileURLToPath(new URL("../..", import.meta.url));
 /**
  * Go compiler flags that shorten the build. They omit debug information, which the linker strips
  * anyway, and allow inlining only in the standard library, where the programs spend their time.
  */
 export const GO_COMPILER_FLAGS = ["'-gcflags=all=-dwarf=false -l'", "-gcflags=std=-dwarf=false"];
-const SHARED = { folder: "offline", edits: EDITS };
+const SHARED = { folder: "toolchain/offline", edits: EDITS };
 
 export const GO_PROGRAMS: readonly GoProgram[] = [
   {
@@ -50,14 +50,14 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
   },
   {
     name: "language-nodejs",
-    folder: "offline/language-nodejs",
+    folder: "toolchain/offline/language-nodejs",
     package: "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs",
     binary: "pulumi-language-nodejs",
     edits: LANGUAGE_HOST_EDITS,
   },
   {
     name: "language-python",
-    folder: "offline/language-nodejs",
+    folder: "toolchain/offline/language-nodejs",
     package: "github.com/pulumi/pulumi/sdk/v3/python/cmd/pulumi-language-python",
     binary: "pulumi-language-python",
   },
@@ -66,7 +66,7 @@ export const GO_PROGRAMS: readonly GoProgram[] = [
   { name: "command", ...SHARED, package: "./command", binary: "pulumi-resource-command" },
   {
     name: "compose",
-    folder: "offline/compose",
+    folder: "toolchain/offline/compose",
     package: "github.com/docker/compose/v5/cmd",
     binary: "docker-compose",
     ldflags: `-X github.com/docker/compose/v5/internal.Version=v${COMPOSE_VERSION}`,

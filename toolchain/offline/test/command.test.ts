@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { local, remote, types } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import type { EngineEvent, PulumiFn, Stack } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../components/internal/util/run.ts";
-import { type SshServer, startSshServer } from "../../test/support/hosts/sshServer.ts";
-import { uniqueName } from "../../test/support/workshop.ts";
-import { runOrUndefined } from "../../toolchain/run.ts";
-import { VERSIONS } from "../../toolchain/versions.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { type SshServer, startSshServer } from "../../../test/support/hosts/sshServer.ts";
+import { uniqueName } from "../../../test/support/workshop.ts";
+import { runOrUndefined } from "../../run.ts";
+import { VERSIONS } from "../../versions.ts";
 import { type Schema, shapeFromSchema, shapeFromSdk } from "./commandShape.ts";
 import { installTestedProvider, type TestedProvider } from "./harness.ts";
 

@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import type { Stack } from "@pulumi/pulumi/automation/index.js";
-import { run } from "../../components/internal/util/run.ts";
-import { plainStack } from "../../test/support/stacks/inlineStack.ts";
-import { presentCli } from "../../toolchain/cli.ts";
-import { pulumiHome } from "../../toolchain/plugins.ts";
-import { VERSIONS } from "../../toolchain/versions.ts";
+import { run } from "../../../components/internal/util/run.ts";
+import { plainStack } from "../../../test/support/stacks/inlineStack.ts";
+import { presentCli } from "../../cli.ts";
+import { pulumiHome } from "../../plugins.ts";
+import { VERSIONS } from "../../versions.ts";
 import { build, goProgramNamed } from "../build.ts";
 
 /** A provider under test, installed in a separate Pulumi home with a separate state backend. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { errorTail, run } from "../../components/internal/util/run.ts";
-import { scratchFolder } from "../../test/support/workshop.ts";
+import { errorTail, run } from "../../../components/internal/util/run.ts";
+import { scratchFolder } from "../../../test/support/workshop.ts";
 import { build, goProgramNamed } from "../build.ts";
 
 describe("the source-built CLI", function () {

@@ -1,6 +1,6 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type RunOptions, run } from "../components/internal/util/run.ts";
+import { type RunOptions, run } from "../../components/internal/util/run.ts";
 import type { Edit } from "./edits.ts";
 
 /**
@@ -52,6 +52,6 @@ function apply(folder: string, [name, pattern, replacement = ""]: Edit): void {
   }
   const text = readFileSync(file, "utf8");
   if (text.search(pattern) < 0)
-    throw new Error(`${name} has no match for ${pattern}; update offline/edits.ts`);
+    throw new Error(`${name} has no match for ${pattern}; update toolchain/offline/edits.ts`);
   writeFileSync(file, text.replace(pattern, replacement));
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
 
-const SDK = fileURLToPath(new URL("../../node_modules/@pulumi/docker", import.meta.url));
+const SDK = fileURLToPath(new URL("../../../node_modules/@pulumi/docker", import.meta.url));
 
 interface Property {
   readonly type?: string;
