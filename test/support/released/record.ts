@@ -17,6 +17,7 @@ import {
   STACK,
   SWARM_VMS,
 } from "../vms/project.ts";
+import { keepAnswers, recordings } from "./answers.ts";
 import { checkOut } from "./checkout.ts";
 import { LABS } from "./releases.ts";
 import { STORED_COMPOSE_FILE, templateRecording, vmsRecording, writeStored } from "./stored.ts";
@@ -123,7 +124,7 @@ const RECORDINGS = { template: recordTemplate, labs: recordLabs, vms: recordVms 
 /**
  * Implements `npm run record -- COMMIT [RECORDING]`: deploys a project from `template-hosts`, an
  * environment and a program with its own VMs with a released commit, and saves their Pulumi states
- * for the tests of upgrades.
+ * and the readers' answers for the tests of upgrades.
  */
 await main(async () => {
   const [commit, only, ...rest] = process.argv.slice(2);
@@ -131,5 +132,6 @@ await main(async () => {
   if (commit === undefined || chosen.length === 0 || rest.length > 0)
     throw new SetupError(`usage: npm run record -- COMMIT [${Object.keys(RECORDINGS).join("|")}]`);
   for (const [, record] of chosen) await record(commit);
+  for (const name of recordings()) if (name.startsWith(commit)) keepAnswers(name);
   return 0;
 });
