@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type After, withAfter } from "../internal/compat/firstRelease.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { LAB_CONTAINER_DEFAULTS } from "./args/labDefaults.ts";
@@ -55,8 +54,6 @@ export interface HitCounterArgs {
      */
     readonly webOptions: pulumi.ComponentResourceOptions;
   };
-  /** @internal */
-  readonly after?: After;
 }
 
 /**
@@ -83,18 +80,9 @@ export class HitCounter extends pulumi.ComponentResource {
    * responds and can reach redis.
    */
   readonly web: Container;
-  /** @internal */
-  get redisName(): pulumi.Output<string> {
-    return this.redis.containerName;
-  }
-  /** @internal */
-  get webName(): pulumi.Output<string> {
-    return this.web.containerName;
-  }
 
   constructor(name: string, args: HitCounterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:HitCounter", name, {}, componentOptions(opts));
-    opts = withAfter(opts, args.after);
     const { network, labels, acrossHosts } = args;
 
     const hits = dataVolume(
@@ -147,7 +135,7 @@ export class HitCounter extends pulumi.ComponentResource {
         : childOptions(opts, { parent: this, dependsOn: this.redis }),
     );
 
-    this.registerOutputs({ redisName: this.redisName, webName: this.webName });
+    this.registerOutputs({ redisName: this.redis.containerName, webName: this.web.containerName });
   }
 }
 

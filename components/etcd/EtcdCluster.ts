@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withAfter } from "../internal/compat/firstRelease.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
 import { noteHarmless } from "../internal/pulumi/independent.ts";
@@ -41,10 +40,6 @@ export type { EtcdClusterArgs, EtcdClusterMember };
 export class EtcdCluster extends pulumi.ComponentResource {
   /** Client URL of each member, by member name. Resolves once every member has a quorum. */
   readonly clientUrls: pulumi.Output<Record<string, string>>;
-  /** @internal */
-  get endpoints(): EtcdCluster["clientUrls"] {
-    return this.clientUrls;
-  }
   /** Peer URL of each member, by member name. Resolves once every member has a quorum. */
   readonly peerUrls: pulumi.Output<Record<string, string>>;
   /**
@@ -70,8 +65,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
 
   constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
-    noteHarmless(this, withAfter(opts, args.after));
-    const options = childOptions(withAfter(opts, args.after), { parent: this });
+    noteHarmless(this, opts);
+    const options = childOptions(opts, { parent: this });
     const cluster = withAcceptedFlags(validateCluster(this, name, args, options));
     const token = createToken(cluster);
     const certificates = issueCertificates(cluster, token);

@@ -1,6 +1,5 @@
 import type { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { withAfter } from "../internal/compat/firstRelease.ts";
 import { watchDeclarations } from "../internal/pulumi/abandoned.ts";
 import { gatedExceptInPreview } from "../internal/pulumi/gated.ts";
 import { prepareSdk } from "../internal/pulumi/sdk.ts";
@@ -127,14 +126,13 @@ export class HostScript {
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     // A program may have scripts and no component.
     prepareSdk();
-    const watched = pulumi.mergeOptions(opts, { transformations: [watchDeclarations()] });
-    const options = withAfter(watched, args.after);
-    checkTimeLimits(args, options?.parent);
-    const step = describeStep(name, args, options ?? {});
-    logInEarly(step, options ?? {});
+    const options = pulumi.mergeOptions(opts, { transformations: [watchDeclarations()] });
+    checkTimeLimits(args, options.parent);
+    const step = describeStep(name, args, options);
+    logInEarly(step, options);
     const assessed = assessStepDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));
-    const checkLogin = async () => checkLoginOfStep(step, await assessed, options ?? {});
+    const checkLogin = async () => checkLoginOfStep(step, await assessed, options);
     const identity = declareIdentityAnchor(step, options);
     const afterAnchor = identity ? pulumi.mergeOptions(options, { dependsOn: identity }) : options;
     const command = declareCommand(step, this.repairs, checkLogin, afterAnchor);

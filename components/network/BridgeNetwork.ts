@@ -1,6 +1,5 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { type After, withAfter } from "../internal/compat/firstRelease.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
 import { labelInputs, withFingerprint } from "../internal/pulumi/labels.ts";
@@ -55,8 +54,6 @@ export interface BridgeNetworkArgs {
    * @internal
    */
   readonly providerInputs?: docker.NetworkArgs;
-  /** @internal */
-  readonly after?: After;
 }
 
 /**
@@ -93,7 +90,6 @@ export class BridgeNetwork extends pulumi.ComponentResource {
 
   constructor(name: string, args: BridgeNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:BridgeNetwork", name, {}, componentOptions(opts, [], NETWORK_TYPE));
-    opts = withAfter(opts, args.after);
     const { subnet, gateway, ipRange, ipv6, options, providerInputs } = args;
     const hasIpv6 = ipv6 !== undefined || providerInputs?.ipv6 === true;
     const misread = providerInputs ? [options, providerInputs] : [options];

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host/HostScript.ts";
-import { type After, withAfter } from "../internal/compat/firstRelease.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
@@ -22,8 +21,6 @@ export interface NetworkNamespaceArgs {
    * @default - `PROJECT/STACK` of the program
    */
   readonly owner?: pulumi.Input<string>;
-  /** @internal */
-  readonly after?: After;
 }
 
 /**
@@ -44,7 +41,6 @@ export class NetworkNamespace extends pulumi.ComponentResource {
 
   constructor(name: string, args: NetworkNamespaceArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:NetworkNamespace", name, {}, componentOptions(opts));
-    opts = withAfter(opts, args.after);
     const namespace = checked(this, args.namespace, namespaceNameProblem);
 
     const script = new HostScript(

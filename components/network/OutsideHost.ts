@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { LAB_CONTAINER_DEFAULTS } from "../container/args/labDefaults.ts";
 import { Container } from "../container/Container.ts";
-import { type After, withAfter } from "../internal/compat/firstRelease.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
@@ -42,8 +41,6 @@ export interface OutsideHostArgs {
    * @default - none
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** @internal */
-  readonly after?: After;
 }
 
 const PORT = 8080;
@@ -78,7 +75,6 @@ export class OutsideHost extends pulumi.ComponentResource {
 
   constructor(name: string, args: OutsideHostArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:OutsideHost", name, {}, componentOptions(opts));
-    opts = withAfter(opts, args.after);
     const { owner } = args;
     const port = checked(this, args.port ?? PORT, (known) => portProblem("port", known));
     const cable = checked(

@@ -7,7 +7,6 @@ import { dataVolume } from "../container/volume/dataVolume.ts";
 import { appendToChain, lastInChain } from "../host/engine/dependencyChain.ts";
 import { HostScript, type SshHost } from "../host/HostScript.ts";
 import { SshKey } from "../host/SshKey.ts";
-import { type After, withAfter } from "../internal/compat/firstRelease.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
@@ -58,8 +57,6 @@ export interface PracticeNodeArgs {
    * @default - none
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  /** @internal */
-  readonly after?: After;
 }
 
 /**
@@ -111,7 +108,6 @@ export class PracticeNode extends pulumi.ComponentResource {
 
   constructor(name: string, args: PracticeNodeArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:PracticeNode", name, {}, componentOptions(opts));
-    opts = withAfter(opts, args.after);
     const {
       userKey,
       hostname = name,

@@ -1,6 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Host } from "../../host/HostScript.ts";
-import type { After } from "../../internal/compat/firstRelease.ts";
 import type { EtcdArchive, EtcdPackage } from "./settings.ts";
 
 /** Settings of etcd members that can be changed without replacing the cluster. */
@@ -126,6 +125,4 @@ export interface EtcdClusterArgs extends EtcdSettings {
    * @default 365
    */
   readonly certificateDays?: pulumi.Input<number>;
-  /** @internal */
-  readonly after?: After;
 }

@@ -1,5 +1,4 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { After } from "../../internal/compat/firstRelease.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 
 export interface HostScriptArgs {
@@ -107,6 +106,4 @@ export interface HostScriptArgs {
    * @internal
    */
   readonly overlaps?: boolean;
-  /** @internal */
-  readonly after?: After;
 }

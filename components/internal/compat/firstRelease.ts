@@ -1,23 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 
-// Needed by: Pulumi programs written for, and Pulumi states created by, dockernet's first 0.1.0
-// release (commit 81c5658).
-
-/**
- * The type of the `after` argument, which programs written for the first release pass instead of
- * the resource option `dependsOn`.
- */
-export type After = pulumi.ResourceOptions["dependsOn"];
-
-/**
- * Returns a component's resource options, with the first release's `after` argument merged into
- * `dependsOn`.
- */
-export const withAfter = <T extends pulumi.ResourceOptions>(
-  opts: T | undefined,
-  after: After,
-): T | undefined =>
-  after === undefined ? opts : (pulumi.mergeOptions(opts, { dependsOn: after }) as T);
+// Needed by: Pulumi states created by dockernet's first 0.1.0 release (commit 81c5658).
 
 /**
  * Returns the URN of the parent that a host script's Command resource had in dockernet's first

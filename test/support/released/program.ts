@@ -50,3 +50,18 @@ export function writeProgram(
     join(program, "node_modules", "dockernet"),
   );
 }
+
+/** The changelog's upgrade steps that the programs of older READMEs need, as edits of the text. */
+const UPGRADE_STEPS = [
+  [/components\/\w+\.ts/g, "components/index.ts"],
+  [/\bPublishedService\b/g, "Container"],
+  [/port: (\d+),\s+publish: \{/g, "publish: { containerPort: $1,"],
+] as const;
+
+/** Edits the program that `writeProgram` has written, so that the program runs with this checkout. */
+export function upgradeProgram({ folder }: Checkout): void {
+  const file = join(folder, "..", "program", "index.ts");
+  let text = readFileSync(file, "utf8");
+  for (const [former, current] of UPGRADE_STEPS) text = text.replaceAll(former, current);
+  writeFileSync(file, text);
+}

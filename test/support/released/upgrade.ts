@@ -8,7 +8,7 @@ import { PROCESS_IDS } from "../hosts/processes.ts";
 import { conclusivePreview } from "../stacks/previews.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
 import { jsonKeys } from "./jsonKeys.ts";
-import { writeProgram } from "./program.ts";
+import { upgradeProgram, writeProgram } from "./program.ts";
 import { LABS, NEWEST, type Release } from "./releases.ts";
 import { isForNewImage } from "./replacement.ts";
 
@@ -47,6 +47,7 @@ export function describeUpgrade({
   describe(`an environment that was deployed at ${commit} and is upgraded to this checkout`, function () {
     this.timeout(20 * 60_000);
     const name = `old-${randomBytes(3).toString("hex")}`;
+    const isNewest = commit === NEWEST.commit;
     const node = (number: number) => `dockernet-${name}-docker-node${number}`;
     const labelled = (kind: string) =>
       `docker ${kind} --quiet --filter label=dockernet.stack=${name}`;
@@ -151,10 +152,9 @@ export function describeUpgrade({
       );
       const announced = steps.filter(({ op }) => op === "replace");
       // Only older releases have images that an upgrade replaces.
-      const restartsNothing = commit === NEWEST.commit;
-      const processes = restartsNothing && (await processIds(environment));
+      const processes = isNewest && (await processIds(environment));
       const printed = await clone.shell(`npm start -- ${environment}`);
-      if (restartsNothing) assert.equal(await processIds(environment), processes);
+      if (isNewest) assert.equal(await processIds(environment), processes);
       assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
       const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
       const label = ({ urn }: Step) => `${/(\w+)::[^:]+$/.exec(urn)?.[1]} ${nameIn(urn)}`;
@@ -244,6 +244,8 @@ export function describeUpgrade({
     });
 
     it("updates and destroys the stack of the example program from the release's README", async () => {
+      // Only the newest release's program must run unchanged.
+      if (!isNewest) upgradeProgram(clone);
       await clone.shell(builds);
       await clone.shell(program("up --yes --skip-preview"));
       assert.match(await clone.shell(welcome), /Welcome to nginx!/);
@@ -253,7 +255,7 @@ export function describeUpgrade({
 
     // The test above restores every release's backup. Restoring into a larger etcd cluster does not
     // depend on which release wrote the backup, so test only the newest release.
-    if (commit === NEWEST.commit) {
+    if (isNewest) {
       it("restores the release's backup into a new environment with more etcd members", async () => {
         await clone.shell(`npx pulumi destroy --yes -s ${name}`);
         clone.settle(name, { ...SETTINGS, overlay: { nodes: 3 } });
