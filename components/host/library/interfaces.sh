@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Reads network interfaces, whose alias holds their owner mark. Unlike `alias_of` in prelude.sh,
-# which users' scripts rely on, these functions tell a missing interface from a failure of ip(8).
+# Reads network interfaces, whose alias holds their owner mark. These functions tell a missing
+# interface from a failure of ip(8).
 
 # print_interfaces ARGUMENTS: prints a line for each interface that `ip ARGUMENTS` selects. Prints
 # nothing if the interface or its namespace does not exist, and fails after any other error.

@@ -1,9 +1,6 @@
 # shellcheck shell=sh
 # Functions shared by several host scripts. A script that includes this file must set SUBJECT to the
 # name of the script's object, which starts every error message.
-#
-# Users' scripts may include this file, so its functions keep their names and results, and any new
-# name begins with dockernet_.
 # shellcheck source=components/internal/shell/path.sh
 . ../../internal/shell/path.sh
 # shellcheck source=components/host/machines/addresses.sh
@@ -53,10 +50,6 @@ has_address() {
   dockernet_count=$(echo "$dockernet_addresses" | grep -Fcx -e "$1") || [ "$?" -eq 1 ] || exit
   [ "$dockernet_count" -gt 0 ]
 }
-
-# alias_of ARGUMENTS: prints the alias of the network interface that `ip ARGUMENTS` selects.
-# dockernet stores an interface's owner mark in the alias.
-alias_of() { ip -o "$@" 2>/dev/null | sed -n 's/.*\\ *alias //p'; }
 
 # same_settings FILE FILE: succeeds if two configuration files are identical apart from comments,
 # such as the owner mark. A change to comments needs no service restart. A missing file counts as

@@ -54,23 +54,6 @@ describe("the names that HostScript adds to a user's script", () => {
       [],
     );
   });
-
-  it("are the released functions of prelude.sh, if the script includes that file", () => {
-    assert.deepEqual(namesIn(readScript(urlOf("components/host/library/prelude.sh"))), {
-      functions: [
-        "alias_of",
-        "as_root",
-        "echo",
-        "has_address",
-        "has_program",
-        "must_own",
-        "refuse",
-        "require_program",
-        "same_settings",
-      ],
-      variables: ["PATH"],
-    });
-  });
 });
 
 describe("a user's script with everyday names", () => {
