@@ -1,7 +1,6 @@
 import { Command } from "commander";
 import { runDoctor } from "../../operate/doctor/doctor.ts";
 import { hasProblem, report } from "../terminal/findings.ts";
-import { jsonOf } from "../terminal/json.ts";
 
 export const doctorCommand = (): Command =>
   new Command("doctor")
@@ -21,9 +20,10 @@ export const doctorCommand = (): Command =>
         const findings = await runDoctor(environment);
         console.log(
           json
-            ? jsonOf(
+            ? JSON.stringify(
                 findings.map(({ isPlaced: _, ...shown }) => shown),
-                "fix",
+                null,
+                2,
               )
             : report(findings, verbose),
         );

@@ -14,7 +14,6 @@ import { drawMermaid } from "../../teach/picture/mermaid.ts";
 import { filterModelToLabs, type Model, offlineModel } from "../../teach/picture/model.ts";
 import { drawSvgWithLegend } from "../../teach/picture/svg.ts";
 import { contextOf } from "../../verify/findings/context.ts";
-import { jsonOf } from "../terminal/json.ts";
 import { playedHops } from "./capture.ts";
 import { failureReason } from "./failureReason.ts";
 
@@ -32,7 +31,7 @@ const FORMATS: Readonly<
   html: { draw: drawPage, endings: [".html", ".htm"] },
   mermaid: { draw: drawMermaid, endings: [".mmd", ".mermaid"] },
   dot: { draw: drawDot, endings: [".dot", ".gv"] },
-  json: { draw: (model) => `${printable(jsonOf(model, "title", "actual"))}\n`, endings: [".json"] },
+  json: { draw: (model) => `${printable(JSON.stringify(model, null, 2))}\n`, endings: [".json"] },
 };
 const STANDARD_OUTPUT = "-";
 

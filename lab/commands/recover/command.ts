@@ -3,7 +3,6 @@ import type { Finding } from "../../../components/internal/util/finding.ts";
 import { planFor, type RepairPlan } from "../../operate/repair/plan.ts";
 import { requireSettings } from "../../operate/state/environments.ts";
 import { askToProceed } from "../terminal/confirm.ts";
-import { jsonOf } from "../terminal/json.ts";
 import { outliveReader } from "../terminal/pipe.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 import { type RecoveryResult, recover } from "./run.ts";
@@ -79,14 +78,15 @@ function planText(environment: string, { steps, first, foreign, checks }: Repair
 }
 
 const planJson = (environment: string, { steps, first, foreign }: RepairPlan): string =>
-  jsonOf(
+  JSON.stringify(
     {
       environment,
       first: first.map(({ id, what, caution, fix }) => ({ id, what, caution, fix })),
       steps: steps.map(({ id, what, caution, fix }) => ({ id, found: what, caution, does: fix })),
       foreign: foreign.map(({ id, what, fix }) => ({ id, what, fix })),
     },
-    "fix",
+    null,
+    2,
   );
 
 function outcome(environment: string, { results, foreign }: RecoveryResult): string {

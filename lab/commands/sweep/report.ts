@@ -1,6 +1,5 @@
 import type { Removal } from "../../operate/orphans/remove.ts";
 import type { Leftover, OrphanSurvey } from "../../operate/orphans/survey.ts";
-import { jsonOf } from "../terminal/json.ts";
 import { table } from "../terminal/table.ts";
 
 const hostName = ({ host }: Leftover): string => host ?? "this host";
@@ -39,7 +38,7 @@ export const surveyJson = (
   { leftovers, alone, warnings, unseen }: OrphanSurvey,
   removals: readonly Removal[],
 ): string =>
-  jsonOf(
+  JSON.stringify(
     {
       leftovers: leftovers.map((leftover) => {
         const { kind, name, id, environment, ours, unneeded, stays } = leftover;
@@ -64,5 +63,6 @@ export const surveyJson = (
       warnings,
       unseen,
     },
-    "host",
+    null,
+    2,
   );

@@ -1,5 +1,4 @@
 import type { CheckResult } from "../../verify/checks/verify.ts";
-import { jsonOf } from "./json.ts";
 import { table } from "./table.ts";
 
 export const resultTable = (results: readonly CheckResult[]): string =>
@@ -23,7 +22,7 @@ export function labSummary(results: readonly CheckResult[]): string {
 }
 
 export const resultJson = (results: readonly CheckResult[]): string =>
-  jsonOf(
+  JSON.stringify(
     results.map(({ check: { id, row, lab, title }, passed, actual, ms }) => ({
       id,
       row,
@@ -33,8 +32,8 @@ export const resultJson = (results: readonly CheckResult[]): string =>
       actual,
       ms,
     })),
-    "title",
-    "actual",
+    null,
+    2,
   );
 
 export const tally = (results: readonly CheckResult[]): string => {

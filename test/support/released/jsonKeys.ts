@@ -1,6 +1,6 @@
 import type { Checkout } from "./checkout.ts";
 
-/** The `lab` subcommands that can print JSON in every release. */
+/** The `lab` subcommands whose JSON output is compared with that of the newest release. */
 const COMMANDS = [
   "verify ENV --json",
   "doctor ENV --json",
@@ -38,3 +38,21 @@ export async function jsonKeys({ shell }: Checkout, environment: string): Promis
   }
   return [...keys].sort();
 }
+
+/**
+ * The keys that the changelog lists as removed, each with the key that has the same value. Empty
+ * this table when the newest release no longer prints these keys.
+ */
+const REMOVED: Readonly<Record<string, string>> = {
+  says: "title",
+  found: "actual",
+  machine: "host",
+  mend: "fix",
+};
+
+/** Drops the path of a removed key, but only if the same object also has that key's successor. */
+export const withoutRemovedKeys = (paths: readonly string[]): string[] =>
+  paths.filter((path) => {
+    const successor = path.replace(/\w+$/, (key) => REMOVED[key] ?? key);
+    return successor === path || !paths.includes(successor);
+  });

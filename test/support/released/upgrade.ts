@@ -7,7 +7,7 @@ import { assertSameData } from "../etcd/sameData.ts";
 import { PROCESS_IDS } from "../hosts/processes.ts";
 import { conclusivePreview } from "../stacks/previews.ts";
 import { type Checkout, checkOut } from "./checkout.ts";
-import { jsonKeys } from "./jsonKeys.ts";
+import { jsonKeys, withoutRemovedKeys } from "./jsonKeys.ts";
 import { upgradeProgram, writeProgram } from "./program.ts";
 import { LABS, NEWEST, type Release } from "./releases.ts";
 import { isForNewImage } from "./replacement.ts";
@@ -102,7 +102,7 @@ export function describeUpgrade({
       await clone.shell(
         `${program("stack init")}; ${program("up --yes --skip-preview")}; ${welcome}`,
       );
-      keys = await jsonKeys(clone, name);
+      if (isNewest) keys = withoutRemovedKeys(await jsonKeys(clone, name));
       earlier = { hits: Number(await clone.shell(hits)), containers: await keptContainers() };
       if (swarms) {
         clone.settle(swarm, { labs: ["swarm"] });
@@ -205,13 +205,15 @@ export function describeUpgrade({
       await keepsAll();
     });
 
-    it("still has every key that the release printed in the JSON output of lab", async () => {
-      const now = await jsonKeys(clone, name);
-      assert.deepEqual(
-        keys.filter((key) => !now.includes(key)),
-        [],
-      );
-    });
+    if (isNewest) {
+      it("still has every key that the release printed in the JSON output of lab", async () => {
+        const now = await jsonKeys(clone, name);
+        assert.deepEqual(
+          keys.filter((key) => !now.includes(key)),
+          [],
+        );
+      });
+    }
 
     if (!hasEtcdOnVolume) {
       it("keeps its data when the practice nodes are stopped or removed, and npm start runs again", async () => {

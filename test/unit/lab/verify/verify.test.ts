@@ -182,8 +182,6 @@ describe("the results of lab verify", () => {
       passed: true,
       actual: "nothing published",
       ms: 12,
-      says: common.title,
-      found: "nothing published",
     });
   });
 });
