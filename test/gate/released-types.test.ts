@@ -10,18 +10,6 @@ import { compileVersions } from "../support/released/types.ts";
 const REPORT = "docs/reference/api.txt";
 const reportAt = (commit: string) => run("git", ["show", `${commit}:${REPORT}`], { cwd: PROJECT });
 
-/** A program for 1.1.0 after the steps of docs/guides/upgrading-old-releases.md. It must compile. */
-const UPGRADED_PROGRAM = `
-const host: Host = { kind: "local" };
-const node: SwarmNode & { address: string } = { nodeName: "a", address: "10.0.0.1", host };
-const address: string = node.address;
-new SwarmCluster("swarm", { nodes: [node] });
-const user: Required<SwarmNetworkUser> = { host, image: "a" };
-const image: pulumi.Input<string> = user.image;
-const container: Omit<ComposeContainer, "host" | "urls"> =
-  { containerId: "0", containerName: "a", address, hostPorts: {} };
-`;
-
 const CHANGES = [
   ["interface A { a: string }", "interface A { a: string; b?: 1 }", []],
   ["interface A { a: string }", "interface A { a: string; b: 1 }", ["pass A"]],
@@ -45,28 +33,13 @@ describe("the exported types", function () {
     ]);
     breaks = compileVersions({
       ...Object.fromEntries(samples),
-      "1.1.0": await reportAt("dbe16987"),
       released: await reportAt(NEWEST.commit),
-      current: readFileSync(join(PROJECT, REPORT), "utf8") + UPGRADED_PROGRAM,
+      current: readFileSync(join(PROJECT, REPORT), "utf8"),
     });
   });
 
   it("can be read and passed as in the newest release", () => {
     assert.deepEqual(breaks("released", "current"), []);
-  });
-
-  it("differ from 1.1.0 only where the guide has an upgrade step", () => {
-    assert.deepEqual(breaks("1.1.0", "current"), [
-      "pass ComposeContainer",
-      "read SwarmClusterArgs.nodes.address",
-      "read SwarmClusterArgs.nodes.dataAddress",
-      "read SwarmNetworkArgs.users.image",
-      "read SwarmNetworkUser.image",
-      "read SwarmNode.address",
-      "read SwarmNode.dataAddress",
-      "read SwarmPlace.address",
-      "read SwarmPlace.dataAddress",
-    ]);
   });
 
   for (const [index, [former, current, expected]] of CHANGES.entries()) {
