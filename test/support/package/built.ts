@@ -7,7 +7,18 @@ import { buildPackage, type Tarball } from "../../../toolchain/package/build.ts"
  * The entries of node_modules that a test program needs besides dockernet, including dockernet's
  * dependencies.
  */
-const BESIDE = ["@balena", "@pulumi", "@types", "fastest-levenshtein", "ip-address", "zod"];
+const BESIDE = [
+  "@balena",
+  "@exodus",
+  "@pulumi",
+  "@types",
+  "fastest-levenshtein",
+  "ip-address",
+  "p-retry",
+  "p-wait-for",
+  "pbf",
+  "zod",
+];
 
 /** The dockernet npm package after it was built, packed and installed for a test program. */
 export interface Installed {
