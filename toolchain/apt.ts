@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { setTimeout } from "node:timers/promises";
+import pRetry from "p-retry";
 import { errorTail, run } from "../components/internal/util/run.ts";
 import { runOrUndefined, which } from "./run.ts";
 import { SetupError, say } from "./step.ts";
@@ -65,18 +65,18 @@ export async function aptInstall(packages: readonly string[]): Promise<void> {
  * locks.
  */
 async function aptGet(args: readonly string[], until: number): Promise<void> {
-  for (let isRetry = false; ; isRetry = true) {
-    try {
-      await run("apt-get", ["-qq", ...args], {
-        env: { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" },
-      });
-      return;
-    } catch (error) {
+  const env = { DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" };
+  await pRetry(() => run("apt-get", ["-qq", ...args], { env }), {
+    retries: Number.POSITIVE_INFINITY,
+    maxRetryTime: Math.max(0, until - Date.now()),
+    minTimeout: 2_000,
+    factor: 1,
+    shouldRetry({ error, attemptNumber }) {
       const lockError = /Could not get lock .*/.exec(errorTail(error))?.[0];
-      if (lockError === undefined || Date.now() > until) throw error;
+      if (lockError === undefined) return false;
       const waits = `waits up to ${LOCK_TIMEOUT_MIN} minutes for another apt process`;
-      if (!isRetry) say(`apt-get ${args[0]} ${waits}: ${lockError}`);
-      await setTimeout(2_000);
-    }
-  }
+      if (attemptNumber === 1) say(`apt-get ${args[0]} ${waits}: ${lockError}`);
+      return true;
+    },
+  });
 }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { isIPv6 } from "node:net";
-import { setTimeout } from "node:timers/promises";
+import { poll } from "../internal/util/poll.ts";
 
 // The HTTP check that `ComposeProject` and the checks of labs share. This file does not import
 // Pulumi.
@@ -109,13 +109,9 @@ export async function awaitPage(
   mayBeStarting: (page: Page | undefined) => boolean,
   signal?: AbortSignal,
 ): Promise<PageVerdict> {
-  const end = Date.now() + STARTING_MS;
-  for (;;) {
-    const page = await fetch();
-    const result = judge(wanted, page);
-    if (result.passed || !mayBeStarting(page) || Date.now() > end) return result;
-    await setTimeout(500, undefined, { signal });
-  }
+  const until = (page: Page | undefined) => judge(wanted, page).passed || !mayBeStarting(page);
+  const page = await poll(fetch, { until, end: Date.now() + STARTING_MS, pauseMs: 500, signal });
+  return judge(wanted, page);
 }
 
 function judge({ url, status, pattern }: WantedPage, page: Page | undefined): PageVerdict {

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import { setTimeout } from "node:timers/promises";
+import { poll } from "../../components/internal/util/poll.ts";
 
 /** A process on this machine, as read from /proc (proc_pid_stat(5)). */
 export interface Process {
@@ -153,15 +153,12 @@ export async function terminateProcesses(targets: readonly Process[]): Promise<P
   return waitForExit(left);
 }
 
-async function waitForExit(targets: readonly Process[]): Promise<Process[]> {
-  const deadline = Date.now() + GRACE_MS;
-  let left = running(targets);
-  while (left.length > 0 && Date.now() < deadline) {
-    await setTimeout(POLL_MS);
-    left = running(left);
-  }
-  return left;
-}
+const waitForExit = (targets: readonly Process[]): Promise<Process[]> =>
+  poll(() => running(targets), {
+    until: (left) => left.length === 0,
+    end: Date.now() + GRACE_MS,
+    pauseMs: POLL_MS,
+  });
 
 /**
  * Returns the given processes that are still running. A zombie, or a PID that another process has

@@ -1,9 +1,9 @@
-import { setTimeout } from "node:timers/promises";
 import { failureTolerance } from "../../components/etcd/args/settings.ts";
 import type { AskMachine } from "../../components/host/machines/knock.ts";
 import type { Machine } from "../../components/host/machines/recorded.ts";
 import { parseStanding, STANDING, type Standing } from "../../components/host/machines/standing.ts";
 import { readFacts } from "../../components/internal/shell/facts.ts";
+import { poll } from "../../components/internal/util/poll.ts";
 import type { RecordedNode } from "./recordedSwarms.ts";
 
 /** A manager needs up to 17 s to miss a node, and as long to elect a new leader. */
@@ -35,13 +35,11 @@ export async function reportOf(
   ask: AskMachine,
   patienceMs = PATIENCE_MS,
 ): Promise<NodeReport> {
-  const end = Date.now() + patienceMs;
-  let report = await askOnce(node, ask);
-  while (!isFinal(report, lostIds) && Date.now() < end) {
-    await setTimeout(PAUSE_MS);
-    report = await askOnce(node, ask);
-  }
-  return report;
+  return poll(() => askOnce(node, ask), {
+    until: (report) => isFinal(report, lostIds),
+    end: Date.now() + patienceMs,
+    pauseMs: PAUSE_MS,
+  });
 }
 
 async function askOnce(node: SurvivingNode, ask: AskMachine): Promise<NodeReport> {

@@ -1,5 +1,5 @@
-import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import pWaitFor from "p-wait-for";
 import type { ContainerContext } from "../../container/declare/context.ts";
 import type { Outcome } from "../../container/declare/release.ts";
 import { isFine, judgeAtAGlance } from "../../container/watch/life.ts";
@@ -120,8 +120,7 @@ export class Rollout {
     const pauseSec = pauseSecOf(this.args.service.declared, found?.State.Health !== undefined);
     const end = Date.now() + 1000 * pauseSec;
     // With Pulumi's Automation API, this process keeps running after the update has ended.
-    while (Date.now() < end && connection()?.isOpen())
-      await setTimeout(Math.min(500, end - Date.now()));
+    await pWaitFor(() => Date.now() >= end || !connection()?.isOpen(), { interval: 100 });
   }
 
   private notServing(all: Replicas): string[] {

@@ -1,8 +1,8 @@
-import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import type { LoginError, Session } from "../../internal/ssh/session.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { poll } from "../../internal/util/poll.ts";
 import type { SshHost } from "../machines/host.ts";
 import { commandLoginOf, sessionOf } from "./commandLogin.ts";
 
@@ -26,11 +26,11 @@ export async function awaitBoot(host: SshHost, vmSerial: string): Promise<Boot |
   if (!session) return undefined;
   const { bootSec: limitSec = DEFAULT_BOOT_SEC, name = session.login.address } = host;
   const end = Date.now() + limitSec * 1000;
-  let failure = await tryLogin(session);
-  while (failure && Date.now() < end) {
-    await setTimeout(BOOT_PAUSE_MS);
-    failure = await tryLogin(session);
-  }
+  const failure = await poll(() => tryLogin(session), {
+    until: (failure) => !failure,
+    end,
+    pauseMs: BOOT_PAUSE_MS,
+  });
   if (failure) {
     const warning =
       `the VM ${name} has not answered within ${limitSec} s: ${failure.message}\n` +

@@ -1,8 +1,8 @@
-import { setTimeout } from "node:timers/promises";
 import type * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { readScript } from "../../internal/shell/scriptText.ts";
 import { isAddress } from "../../internal/util/cidr.ts";
+import { poll } from "../../internal/util/poll.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 import { askHost } from "./ask.ts";
 import { BOOT_PAUSE_MS } from "./boot.ts";
@@ -23,11 +23,11 @@ export async function awaitAddresses(
   const vm = await identifyVm(host);
   if (!vm?.boot?.hasAnswered) return;
   const wanted = ((await valueIfKnown(addresses)) ?? []).filter(isAddress);
-  let missing = await firstMissing(host, wanted);
-  while (missing && Date.now() < vm.boot.end) {
-    await setTimeout(BOOT_PAUSE_MS);
-    missing = await firstMissing(host, wanted);
-  }
+  const missing = await poll(() => firstMissing(host, wanted), {
+    until: (missing) => !missing,
+    end: vm.boot.end,
+    pauseMs: BOOT_PAUSE_MS,
+  });
   if (!missing) return;
   const name = host.name ?? (await valueIfKnown(host.connection.host));
   const warning =

@@ -1,5 +1,5 @@
-import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import pRetry from "p-retry";
 import { forTerminal } from "../util/controlCharacters.ts";
 import { run } from "../util/run.ts";
 import { nameIn, typeIn, typesIn } from "../util/urn.ts";
@@ -76,16 +76,16 @@ async function readPendingOperations(): Promise<readonly PendingOperation[]> {
   const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
   const args = ["stack", "export", "--stack", stack, "--non-interactive"];
   const options = { input: "", timeoutMs: EXPORT_MS, env: { PULUMI_SKIP_UPDATE_CHECK: "true" } };
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return JSON.parse(await run("pulumi", args, options)).deployment?.pending_operations ?? [];
-    } catch (error) {
-      if (hasMetWrite(error) && attempt < EXPORT_ATTEMPTS) {
-        await setTimeout(100);
-        continue;
-      }
-      await pulumi.log.debug(`cannot read the pending operations: ${error}`);
-      return [];
-    }
+  try {
+    const exported = await pRetry(() => run("pulumi", args, options), {
+      shouldRetry: ({ error }) => hasMetWrite(error),
+      retries: EXPORT_ATTEMPTS - 1,
+      minTimeout: 100,
+      factor: 1,
+    });
+    return JSON.parse(exported).deployment?.pending_operations ?? [];
+  } catch (error) {
+    await pulumi.log.debug(`cannot read the pending operations: ${error}`);
+    return [];
   }
 }

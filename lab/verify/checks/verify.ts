@@ -1,5 +1,5 @@
-import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
+import { poll } from "../../../components/internal/util/poll.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { statusOf } from "../../hosts/containers.ts";
@@ -99,7 +99,7 @@ const STARTING_MS = 15_000;
  * these lists, so the time to load them should not count towards any one check's duration.
  */
 async function preloadSessions({ checks, hosts }: Environment): Promise<HostSessions> {
-  for (const end = Date.now() + STARTING_MS; ; await setTimeout(500)) {
+  const load = async () => {
     const sessions = hostSessions(hosts, {
       containers: valuesOf(checks, ["container", "of", "like"]),
     });
@@ -112,8 +112,11 @@ async function preloadSessions({ checks, hosts }: Environment): Promise<HostSess
     const isStarting = found.some((all) =>
       [...all.values()].some((each) => statusOf(each) === "starting"),
     );
-    if (Date.now() > end || !isStarting) return sessions;
-  }
+    return { sessions, isStarting };
+  };
+  const end = Date.now() + STARTING_MS;
+  const loaded = await poll(load, { until: ({ isStarting }) => !isStarting, end, pauseMs: 500 });
+  return loaded.sessions;
 }
 
 const isSlow = (check: Check): boolean => kindOf(check).isSlow?.(check) ?? false;

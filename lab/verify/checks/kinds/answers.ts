@@ -1,4 +1,4 @@
-import { setTimeout } from "node:timers/promises";
+import { poll } from "../../../../components/internal/util/poll.ts";
 import { STARTING_MS } from "../../../../components/reachability/pages.ts";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
@@ -33,25 +33,16 @@ export default checkKind("answers", {
     if (!outside) return { passed: false, actual: `${port}/tcp is not published` };
     const { address, hostPort } = outside;
     const script = `timeout ${CONNECT_SEC} bash --norc -c "$0" "$1" "$2" 2>/dev/null; echo $?`;
-    const end = Date.now() + STARTING_MS;
-    for (;;) {
-      const code = await runFrom(sessions, fromHost(on), [
-        "sh",
-        "-c",
-        script,
-        CONNECT,
-        address,
-        hostPort,
-      ]);
+    const command = ["sh", "-c", script, CONNECT, address, hostPort];
+    const connect = async (): Promise<string> => {
+      const code = await runFrom(sessions, fromHost(on), command);
       if (code === undefined || COMMAND_NOT_RUN_CODES.includes(code))
         throw new ProbeError("cannot run bash on the container's host");
-      if (code === "0" || Date.now() > end) {
-        return {
-          passed: code === "0",
-          actual: `${address}:${hostPort} ${OUTCOMES[code] ?? "is silent"}`,
-        };
-      }
-      await setTimeout(500, undefined, { signal });
-    }
+      return code;
+    };
+    const end = Date.now() + STARTING_MS;
+    const code = await poll(connect, { until: (code) => code === "0", end, pauseMs: 500, signal });
+    const outcome = OUTCOMES[code] ?? "is silent";
+    return { passed: code === "0", actual: `${address}:${hostPort} ${outcome}` };
   },
 });

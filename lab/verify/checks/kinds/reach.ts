@@ -1,4 +1,4 @@
-import { setTimeout } from "node:timers/promises";
+import { poll } from "../../../../components/internal/util/poll.ts";
 import { checkKind } from "../kind.ts";
 import { probeReach } from "../reachProbe.ts";
 
@@ -17,15 +17,13 @@ export default checkKind("reach", {
     "or a target that does not listen",
   isSlow: () => true,
   async probe(check, sessions, signal) {
-    const end = Date.now() + STARTING_MS;
-    for (;;) {
-      const { breaches, tried } = await probeReach(check, sessions);
-      if (breaches.length === 0) return { passed: true, actual: tried };
-      const mayBeStarting =
-        breaches.some(({ id }) => id === "listener-missing") && Date.now() < end;
-      if (!mayBeStarting)
-        return { passed: false, actual: breaches.map(({ what }) => what).join("; ") };
-      await setTimeout(500, undefined, { signal });
-    }
+    const { breaches, tried } = await poll(() => probeReach(check, sessions), {
+      until: ({ breaches }) => breaches.every(({ id }) => id !== "listener-missing"),
+      end: Date.now() + STARTING_MS,
+      pauseMs: 500,
+      signal,
+    });
+    if (breaches.length === 0) return { passed: true, actual: tried };
+    return { passed: false, actual: breaches.map(({ what }) => what).join("; ") };
   },
 });
