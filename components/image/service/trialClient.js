@@ -6,6 +6,7 @@ import { createServer } from "node:http2";
 import { createInterface } from "node:readline";
 import { json, text } from "node:stream/consumers";
 import { stripVTControlCharacters } from "node:util";
+import { PbfReader } from "pbf";
 import { sendContext } from "./contextArchive.js";
 import { engineRequest } from "./engineApi.js";
 
@@ -76,31 +77,17 @@ async function startBuild({ shell, context, dockerfile, target = "", buildArgs =
 }
 
 /**
- * Returns the values of a string or message field in a protobuf message. BuildKit's progress
- * messages have only such fields and varints.
+ * Returns the values of a string or message field in a protobuf message.
  * @param {Buffer} message
  * @param {number} field
  */
 function valuesOf(message, field) {
-  const LENGTH_DELIMITED = 2;
-  let offset = 0;
-  const readVarint = () => {
-    let value = 0;
-    for (let weight = 1; ; weight *= 128) {
-      const byte = message.readUInt8(offset++);
-      value += (byte % 128) * weight;
-      if (byte < 128) return value;
-    }
-  };
+  const reader = new PbfReader(message);
   /** @type {Buffer[]} */
   const values = [];
-  while (offset < message.length) {
-    const tag = readVarint();
-    const length = readVarint();
-    if (tag % 8 !== LENGTH_DELIMITED) continue;
-    if (tag >> 3 === field) values.push(message.subarray(offset, offset + length));
-    offset += length;
-  }
+  reader.readFields((number) => {
+    if (number === field) values.push(Buffer.from(reader.readBytes()));
+  }, values);
   return values;
 }
 
