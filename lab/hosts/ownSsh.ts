@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { limitFunction } from "p-limit";
 import {
   type HostShell,
   runScript,
@@ -75,17 +76,7 @@ export async function logIn(name: string, destination: SshDestination): Promise<
   const shell = { ...sshShell(destination, ["-oBatchMode=yes", ...options]), sudo: who === "sudo" };
   const runner: Runner = async (command, timeoutMs, signal, input) =>
     textOf(await runScript(shell, scriptOf(command, input), { timeoutMs, signal }));
-  const session = { ...openSession(name, limited(runner)), isUnprivileged: who === "user" };
+  const limitedRunner = limitFunction(runner, { concurrency: PARALLEL_COMMANDS });
+  const session = { ...openSession(name, limitedRunner), isUnprivileged: who === "user" };
   return { shell, port: Number(port) || 22, session };
-}
-
-function limited(runner: Runner): Runner {
-  const running = new Set<Promise<unknown>>();
-  return async (...args) => {
-    while (running.size >= PARALLEL_COMMANDS) await Promise.race(running);
-    const result = runner(...args);
-    const ended: Promise<unknown> = Promise.allSettled([result]).then(() => running.delete(ended));
-    running.add(ended);
-    return result;
-  };
 }

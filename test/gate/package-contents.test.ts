@@ -140,9 +140,14 @@ describe("the npm package", function () {
       "@leichtgewicht/ip-codec",
       "commander",
       "dns-packet",
+      "fast-string-truncated-width",
+      "fast-string-width",
       "fastest-levenshtein",
       "ip-address",
+      "p-limit",
       "p-map",
+      "p-wait-for",
+      "yocto-queue",
       "zod",
     ]);
   });
@@ -154,12 +159,16 @@ describe("the npm package", function () {
     );
   });
 
-  it("has four dependencies, and peer and Node.js ranges that fit the supported versions", () => {
+  it("has only the listed dependencies, and peer and Node.js ranges that fit the supported versions", () => {
     const { dependencies, peerDependencies, devDependencies, engines } = manifest;
     assert.deepEqual(Object.keys(dependencies), [
       "@balena/dockerignore",
+      "@exodus/bytes",
       "fastest-levenshtein",
       "ip-address",
+      "p-retry",
+      "p-wait-for",
+      "pbf",
       "zod",
     ]);
     assert.deepEqual(Object.keys(peerDependencies), [

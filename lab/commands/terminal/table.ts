@@ -1,3 +1,4 @@
+import stringWidth from "fast-string-width";
 import { printable } from "../../../components/internal/util/printable.ts";
 
 /**
@@ -23,15 +24,8 @@ export function table(rows: readonly (readonly string[])[]): string {
     .join("\n");
 }
 
-const WIDE =
-  /[\p{sc=Han}\p{sc=Hangul}\p{sc=Hiragana}\p{sc=Katakana}\p{Emoji_Presentation}\u3000-\u303e\uff01-\uff60]/u;
-
-/** Returns the width of a text in terminal columns. CJK characters and emoji take two columns. */
-const widthOf = (text: string): number =>
-  [...text.replace(/[\p{M}\p{Cf}]/gu, "")].reduce(
-    (sum, letter) => sum + (WIDE.test(letter) ? 2 : 1),
-    0,
-  );
+/** Format characters, such as the zero-width space, take no column, but the library counts them. */
+const widthOf = (text: string): number => stringWidth(text.replace(/\p{Cf}/gu, ""));
 
 /** Formats label-value rows as aligned lines, such as `Fix:  docker start web`. */
 export const labelled = (rows: readonly (readonly string[])[]): string =>
