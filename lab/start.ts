@@ -1,3 +1,4 @@
+import { Command } from "commander";
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
 import { askToProceed, isAtTerminal } from "./commands/terminal/confirm.ts";
@@ -31,25 +32,24 @@ import { inspect } from "./verify/inspect/inspect.ts";
 import { setUpFor } from "./workstation.ts";
 
 const DEFAULT_ENVIRONMENT = "practice";
-/** The flag that prints every container and every check instead of a summary. */
-const VERBOSE = "--verbose";
-/** The flag that skips the confirmation prompt before an update that deletes data. */
-const YES = "--yes";
 
 /**
  * Implements `npm start`: sets up this machine, runs `pulumi up` for an environment, and runs the
  * environment's checks.
  */
 await main(async () => {
-  const words = process.argv.slice(2);
-  const [environment = DEFAULT_ENVIRONMENT, ...rest] = words.filter(
-    (word) => word !== VERBOSE && word !== YES,
-  );
-  if (rest.length > 0 || !environments().includes(environment)) {
-    throw new LabError(
-      `usage: npm start -- [ENVIRONMENT] [${VERBOSE}] [${YES}], one of ${environments().join(", ")}`,
-    );
-  }
+  const usage = `[ENVIRONMENT] [--verbose] [--yes], one of ${environments().join(", ")}`;
+  const command = new Command("npm start --")
+    .usage(usage)
+    .argument("[ENVIRONMENT]", "the environment to update and verify", DEFAULT_ENVIRONMENT)
+    .option("--verbose", "print every container and every check instead of a summary", false)
+    .option("--yes", "do not ask before an update that deletes data", false)
+    .showHelpAfterError()
+    .configureOutput({ writeErr: (text) => console.error(text.trimEnd()) })
+    .parse();
+  const [environment] = command.processedArgs;
+  const { verbose, yes } = command.opts<{ verbose: boolean; yes: boolean }>();
+  if (!environments().includes(environment)) throw new LabError(`usage: npm start -- ${usage}`);
   refuseBrokenSettings(environment);
   await setUpFor(environment);
   process.chdir(PROJECT);
@@ -62,7 +62,7 @@ await main(async () => {
   console.log(`\n${report(findingsBeforeUp(findings))}\n`);
   if (hasProblem(findings)) return 1;
   if (!(await hasStack(environment))) await createPulumiStack(environment);
-  if (isAtTerminal() && !words.includes(YES)) await confirmDataLoss(environment);
+  if (isAtTerminal() && !yes) await confirmDataLoss(environment);
   const code = await up(environment);
   if (code !== 0) {
     const causes = await runDoctor(environment);
@@ -75,7 +75,7 @@ await main(async () => {
   const outputs = await readOutputs(environment);
   const results = await verifyWithProgress(outputs);
   printWarnings(await possibleBypasses(environment, outputs, results));
-  return show(environment, outputs, results, words.includes(VERBOSE));
+  return show(environment, outputs, results, verbose);
 });
 
 async function confirmDataLoss(environment: string): Promise<void> {
