@@ -1,6 +1,8 @@
 const { readFileSync } = require("node:fs");
 const { createRequire } = require("node:module");
 const { dirname, isAbsolute, join } = require("node:path");
+const { legacyHookDecode } = require("@exodus/bytes/encoding-lite.js");
+const { parse } = require("yaml");
 
 // Starts a Pulumi program for the language host (PULUMI_LANGUAGE_NODEJS_RUN_PATH). The source-built language host
 // ignores the runtime options in Pulumi.yaml and treats every program as TypeScript.
@@ -9,8 +11,9 @@ const { dirname, isAbsolute, join } = require("node:path");
 const [, , folder = ""] = process.argv;
 const start = `@pulumi/pulumi/cmd/${isAbsolute(folder) ? "run-plugin" : "run"}`;
 const project = isAbsolute(folder) ? folder : process.cwd();
-if (/\btypescript"?: *false\b/.test(projectFile(project)))
-  delete process.env.PULUMI_NODEJS_TYPESCRIPT;
+// Pulumi has already accepted the file, and reports its mistakes itself.
+const settings = parse(projectFile(project), { logLevel: "silent", merge: true });
+if (settings?.runtime?.options?.typescript === false) delete process.env.PULUMI_NODEJS_TYPESCRIPT;
 require(sdkStart());
 
 /**
@@ -21,7 +24,7 @@ require(sdkStart());
 function projectFile(folder) {
   for (const name of ["Pulumi.yaml", "Pulumi.yml"]) {
     try {
-      return readFileSync(join(folder, name), "utf8");
+      return legacyHookDecode(readFileSync(join(folder, name)));
     } catch {
       // Keep searching.
     }

@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { envFileSizeProblem } from "../../container/args/limits.ts";
 import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import type { ComposeModel } from "../model/types.ts";
@@ -59,6 +60,5 @@ function otherEncodingOf(path: string): string | undefined {
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
   const bytes = readFileSync(path);
   if (isUtf8(bytes)) return undefined;
-  const byteOrderMark = bytes.toString("hex", 0, 2);
-  return ["fffe", "feff"].includes(byteOrderMark) ? "UTF-16" : "Windows-1252";
+  return getBOMEncoding(bytes)?.startsWith("utf-16") ? "UTF-16" : "Windows-1252";
 }

@@ -1,4 +1,5 @@
 import { lstatSync, readlinkSync, statSync } from "node:fs";
+import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 import {
   isMap,
   isPair,
@@ -147,11 +148,7 @@ const UNREADABLE = /[^\t\n\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffc\u{10000}-\u{10ff
  * Decodes a file as Pulumi's YAML library does: as UTF-16 if it has that byte-order mark, and
  * otherwise as UTF-8.
  */
-function decode(bytes: Uint8Array): string {
-  const mark = Buffer.from(bytes.subarray(0, 2)).toString("hex");
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[mark] ?? "utf-8";
-  return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
-}
+const decode = (bytes: Uint8Array): string => legacyHookDecode(bytes).replace(/\r\n?/g, "\n");
 
 /**
  * Matches unquoted YAML values that Pulumi silently converts: timestamps, and number formats such

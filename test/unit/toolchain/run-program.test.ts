@@ -13,8 +13,12 @@ describe("runProgram.cjs, which starts a Pulumi program for the language host", 
     project = scratchFolder();
   });
 
-  const start = (runtime: string, cwd = project) => {
-    writeFileSync(join(project, "Pulumi.yaml"), `name: a\n${runtime}\n`);
+  const start = (
+    runtime: string,
+    cwd = project,
+    save = (text: string): string | Buffer => text,
+  ) => {
+    writeFileSync(join(project, "Pulumi.yaml"), save(`${runtime}\nname: a\n`));
     const env = { ...process.env, PULUMI_NODEJS_TYPESCRIPT: "true" };
     const { status, stdout, stderr } = spawnSync("node", [START], { cwd, env, encoding: "utf8" });
     return { status, stdout, stderr };
@@ -37,11 +41,31 @@ describe("runProgram.cjs, which starts a Pulumi program for the language host", 
     "runtime:\n  name: nodejs\n  options:\n    typescript: true": "true",
     "runtime:\n  name: nodejs\n  options:\n    typescript: false": "undefined",
     'runtime: {"name":"nodejs","options":{"typescript":false}}': "undefined",
+    "runtime: nodejs\n# typescript: false": "true",
+    "runtime: nodejs\nconfig:\n  typescript: false": "true",
   };
   for (const [runtime, loaded] of Object.entries(LOADED)) {
     it(`${loaded === "true" ? "loads" : "does not load"} TypeScript: ${JSON.stringify(runtime)}`, () => {
       installSdk();
       assert.deepEqual(start(runtime), { status: 0, stdout: loaded, stderr: "" });
+    });
+  }
+
+  const SAVED: Readonly<Record<string, (text: string) => string | Buffer>> = {
+    "a UTF-8 byte-order mark": (text) => `\ufeff${text}`,
+    CRLF: (text) => text.replaceAll("\n", "\r\n"),
+    "UTF-16LE": (text) => Buffer.from(`\ufeff${text}`, "utf16le"),
+    "UTF-16BE": (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
+  };
+  for (const [format, save] of Object.entries(SAVED)) {
+    it(`reads typescript: false from a Pulumi.yaml that was saved with ${format}`, () => {
+      installSdk();
+      const runtime = "runtime:\n  name: nodejs\n  options:\n    typescript: false";
+      assert.deepEqual(start(runtime, project, save), {
+        status: 0,
+        stdout: "undefined",
+        stderr: "",
+      });
     });
   }
 
