@@ -1,6 +1,10 @@
 import { posix } from "node:path";
 import * as z from "zod";
 import { COMPOSE_SERVICE } from "../../components/internal/util/dockerNames.ts";
+import {
+  InspectedContainer,
+  type InspectedEndpoint,
+} from "../../components/internal/util/inspected.ts";
 import { filterByLabels } from "./labels.ts";
 import { readJson } from "./readJson.ts";
 
@@ -80,63 +84,8 @@ export interface ContainerDetails {
   readonly aliases: Readonly<Record<string, readonly string[]>>;
 }
 
-const Networks = z.record(
-  z.string(),
-  z.object({
-    IPAddress: z.string(),
-    GlobalIPv6Address: z.string().optional(),
-    MacAddress: z.string().optional(),
-    Aliases: z.array(z.string()).nullish(),
-  }),
-);
-const Inspected = z.object({
-  Id: z.string(),
-  Name: z.string(),
-  RestartCount: z.int().default(0),
-  HostsPath: z.string().default(""),
-  ResolvConfPath: z.string().default(""),
-  Mounts: z.array(z.object({ Destination: z.string() })).nullish(),
-  State: z.object({
-    Running: z.boolean(),
-    Paused: z.boolean(),
-    Restarting: z.boolean().default(false),
-    StartedAt: z.string().default(""),
-    Pid: z.int(),
-    ExitCode: z.int(),
-    Error: z.string().optional(),
-    Health: z
-      .object({ Status: z.string(), Log: z.array(z.object({ Output: z.string() })).nullish() })
-      .optional(),
-  }),
-  Config: z.object({
-    Hostname: z.string(),
-    Env: z.array(z.string()).nullish(),
-    Labels: z.record(z.string(), z.string()).nullable(),
-  }),
-  HostConfig: z.object({
-    NetworkMode: z.string(),
-    PortBindings: z
-      .record(z.string(), z.array(z.object({ HostPort: z.string() })).nullable())
-      .nullish(),
-    Links: z.array(z.string()).nullish(),
-    Dns: z.array(z.string()).nullish(),
-    ExtraHosts: z.array(z.string()).nullish(),
-  }),
-  NetworkSettings: z.object({
-    SandboxKey: z.string(),
-    Networks,
-    Ports: z
-      .record(
-        z.string(),
-        z.array(z.object({ HostIp: z.string(), HostPort: z.string() })).nullable(),
-      )
-      .nullish(),
-  }),
-});
-type Inspected = z.infer<typeof Inspected>;
-
 export const readContainers = (json: string): Container[] =>
-  readJson(z.array(Inspected), json, "docker container inspect").map((inspected) => {
+  readJson(z.array(InspectedContainer), json, "docker container inspect").map((inspected) => {
     const { Id, Name, State, Config, NetworkSettings } = inspected;
     return {
       id: Id,
@@ -155,8 +104,9 @@ export const readContainers = (json: string): Container[] =>
     };
   });
 
-function detailsOf(inspected: Inspected): ContainerDetails {
+function detailsOf(inspected: InspectedContainer): ContainerDetails {
   const { State, Config, HostConfig } = inspected;
+  const endpoints = Object.values(inspected.NetworkSettings.Networks ?? {});
   // Docker reports each legacy link as /TARGET:/NAME/ALIAS.
   const links = (HostConfig.Links ?? []).map((link) => /^\/?(.+?):.*\/(.+)$/.exec(link) ?? []);
   return {
@@ -170,31 +120,27 @@ function detailsOf(inspected: Inspected): ContainerDetails {
     ),
     error: State.Error ?? "",
     health: State.Health?.Log?.at(-1)?.Output.trim() ?? "",
-    hostname: Config.Hostname,
-    ipv6: Object.values(inspected.NetworkSettings.Networks).flatMap(
-      (each) => each.GlobalIPv6Address || [],
-    ),
-    macs: Object.values(inspected.NetworkSettings.Networks).flatMap(
-      (each) => each.MacAddress || [],
-    ),
+    hostname: Config.Hostname ?? "",
+    ipv6: endpoints.flatMap((each) => each.GlobalIPv6Address || []),
+    macs: endpoints.flatMap((each) => each.MacAddress || []),
     networkMode: HostConfig.NetworkMode,
     links: new Map(links.map(([, target = "", alias = ""]) => [alias, target])),
     extraHosts: HostConfig.ExtraHosts ?? [],
     dns: HostConfig.Dns ?? [],
     hostsFile: inspected.HostsPath,
     resolverFile: inspected.ResolvConfPath,
-    mounts: (inspected.Mounts ?? []).map(({ Destination }) => posix.resolve("/", Destination)),
+    mounts: inspected.Mounts.map(({ Destination }) => posix.resolve("/", Destination)),
     env: Config.Env ?? [],
     aliases: byNetwork(inspected, ({ Aliases }) => Aliases ?? []),
   };
 }
 
 const byNetwork = <T>(
-  { NetworkSettings }: Inspected,
-  read: (endpoint: z.infer<typeof Networks>[string]) => T,
+  { NetworkSettings }: InspectedContainer,
+  read: (endpoint: InspectedEndpoint) => T,
 ): Record<string, T> =>
   Object.fromEntries(
-    Object.entries(NetworkSettings.Networks).map(([network, endpoint]) => [
+    Object.entries(NetworkSettings.Networks ?? {}).map(([network, endpoint]) => [
       network,
       read(endpoint),
     ]),

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { InspectedNetwork } from "../../components/internal/util/inspected.ts";
 import { readJson } from "./readJson.ts";
 
 export interface Network {
@@ -31,23 +32,8 @@ export interface Network {
   readonly internal: boolean;
 }
 
-const Inspected = z.array(
-  z.object({
-    Id: z.string(),
-    Name: z.string(),
-    Driver: z.string(),
-    Scope: z.string().default("local"),
-    IPAM: z.object({
-      Config: z.array(z.object({ Subnet: z.string(), Gateway: z.string().optional() })).nullable(),
-    }),
-    Options: z.record(z.string(), z.string()).nullable(),
-    Internal: z.boolean().default(false),
-    Labels: z.record(z.string(), z.string()).nullable(),
-  }),
-);
-
 export const readNetworks = (json: string): Network[] =>
-  readJson(Inspected, json, "docker network inspect").map(
+  readJson(z.array(InspectedNetwork), json, "docker network inspect").map(
     ({ Id, Name, Driver, Scope, IPAM, Options, Internal, Labels }) => {
       const blocks = (IPAM.Config ?? []).filter(({ Subnet }) => !Subnet.includes(":"));
       return {

@@ -1,76 +1,90 @@
-// Types for the parts of the output of `docker inspect` that dockernet reads.
+import * as z from "zod";
+
+// The parts of the output of `docker inspect` that dockernet reads. The lab command validates an
+// engine's output with the schemas, and components use only their types.
+
+const Strings = z.array(z.string()).readonly().nullish();
+const StringMap = z.record(z.string(), z.string()).nullable();
+const KeySet = z.record(z.string(), z.unknown()).nullish();
+const Binding = z.object({ HostIp: z.string().default(""), HostPort: z.string() });
+const Ports = z.record(z.string(), z.array(Binding).nullable()).nullish();
 
 /**
  * The `Config` section of `docker inspect`: a container's settings, or an image's default settings.
  */
-export interface Config {
-  readonly Hostname?: string;
-  readonly Cmd?: readonly string[] | null;
-  readonly Entrypoint?: readonly string[] | null;
-  readonly User?: string;
-  readonly WorkingDir?: string;
-  readonly StopSignal?: string;
-  readonly Labels?: Readonly<Record<string, string>> | null;
-  readonly Volumes?: Readonly<Record<string, unknown>> | null;
-  readonly ExposedPorts?: Readonly<Record<string, unknown>> | null;
-  readonly Healthcheck?: { readonly Test?: readonly string[] };
-}
+const Config = z.object({
+  Hostname: z.string().optional(),
+  Cmd: Strings,
+  Entrypoint: Strings,
+  Env: Strings,
+  User: z.string().optional(),
+  WorkingDir: z.string().optional(),
+  StopSignal: z.string().optional(),
+  Labels: StringMap.optional(),
+  Volumes: KeySet,
+  ExposedPorts: KeySet,
+  Healthcheck: z.object({ Test: Strings }).nullish(),
+});
+export type Config = z.infer<typeof Config>;
 
-type Ports = Readonly<
-  Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
-> | null;
+const HealthCheckRun = z.object({ ExitCode: z.int().default(0), Output: z.string() });
+const Mount = z.object({
+  Type: z.string().default(""),
+  Source: z.string().default(""),
+  RW: z.boolean().default(true),
+  Name: z.string().optional(),
+  Destination: z.string(),
+});
+const Endpoint = z.object({
+  NetworkID: z.string().default(""),
+  IPAddress: z.string(),
+  IPPrefixLen: z.int().optional(),
+  GlobalIPv6Address: z.string().optional(),
+  MacAddress: z.string().optional(),
+  Aliases: Strings,
+});
+export type InspectedEndpoint = z.infer<typeof Endpoint>;
 
-export interface InspectedContainer {
-  readonly Id: string;
-  readonly Name: string;
-  readonly Image: string;
-  readonly RestartCount: number;
-  readonly Config: Config;
-  readonly HostConfig: {
-    readonly NetworkMode: string;
-    readonly PidMode?: string;
-    readonly IpcMode?: string;
-    readonly LogConfig?: {
-      readonly Type: string;
-      readonly Config: Readonly<Record<string, string>> | null;
-    };
-    readonly NanoCpus: number;
-    readonly PortBindings: Ports;
-    readonly ExtraHosts: readonly string[] | null;
-  };
-  readonly State: {
-    readonly Status: string;
-    readonly StartedAt: string;
-    readonly FinishedAt: string;
-    readonly ExitCode: number;
-    readonly OOMKilled: boolean;
-    readonly Health?: {
-      readonly Status: string;
-      readonly Log: readonly { readonly ExitCode: number; readonly Output: string }[] | null;
-    };
-  };
-  readonly Mounts: readonly {
-    readonly Type: string;
-    readonly Source: string;
-    readonly RW: boolean;
-    readonly Name?: string;
-    readonly Destination: string;
-  }[];
-  readonly NetworkSettings: {
-    readonly Ports: Ports;
-    readonly Networks: Readonly<
-      Record<
-        string,
-        {
-          readonly NetworkID: string;
-          readonly IPAddress: string;
-          readonly IPPrefixLen?: number;
-          readonly GlobalIPv6Address?: string;
-        }
-      >
-    > | null;
-  };
-}
+export const InspectedContainer = z.object({
+  Id: z.string(),
+  Name: z.string(),
+  Image: z.string().default(""),
+  RestartCount: z.int().default(0),
+  HostsPath: z.string().default(""),
+  ResolvConfPath: z.string().default(""),
+  Config,
+  HostConfig: z.object({
+    NetworkMode: z.string(),
+    PidMode: z.string().optional(),
+    IpcMode: z.string().optional(),
+    LogConfig: z.object({ Type: z.string(), Config: StringMap }).optional(),
+    NanoCpus: z.number().default(0),
+    PortBindings: Ports,
+    Links: Strings,
+    Dns: Strings,
+    ExtraHosts: Strings,
+  }),
+  State: z.object({
+    Status: z.string().default(""),
+    Running: z.boolean(),
+    Paused: z.boolean(),
+    Restarting: z.boolean().default(false),
+    Pid: z.int(),
+    StartedAt: z.string().default(""),
+    FinishedAt: z.string().default(""),
+    ExitCode: z.int(),
+    OOMKilled: z.boolean().default(false),
+    Error: z.string().optional(),
+    Health: z.object({ Status: z.string(), Log: z.array(HealthCheckRun).nullish() }).optional(),
+  }),
+  Mounts: z.preprocess((mounts) => mounts ?? [], z.array(Mount)),
+  NetworkSettings: z.object({
+    SandboxKey: z.string(),
+    Ports,
+    Networks: z.record(z.string(), Endpoint).nullable(),
+  }),
+});
+export type InspectedContainer = z.infer<typeof InspectedContainer>;
 
 export interface ImageIdentity {
   readonly Id: string;
@@ -84,19 +98,22 @@ export interface InspectedVolume {
   readonly Options: Readonly<Record<string, string>> | null;
 }
 
-export interface InspectedNetwork {
-  readonly Id: string;
-  readonly Labels: Readonly<Record<string, string>> | null;
-  readonly Name: string;
-  readonly Driver: string;
-  readonly Options: Readonly<Record<string, string>> | null;
-  readonly Internal: boolean;
+export const InspectedNetwork = z.object({
+  Id: z.string(),
+  Name: z.string(),
+  Driver: z.string(),
+  Scope: z.string().default("local"),
+  Labels: StringMap,
+  Options: StringMap,
+  Internal: z.boolean().default(false),
+  Attachable: z.boolean().default(false),
   /** The endpoints on this engine, by container id. An overlay also has an endpoint `lb-NAME`. */
-  readonly Containers?: Readonly<Record<string, { readonly Name: string }>> | null;
-  readonly IPAM: {
-    readonly Config: readonly { readonly Subnet: string; readonly Gateway?: string }[] | null;
-  };
-}
+  Containers: z.record(z.string(), z.object({ Name: z.string() })).nullish(),
+  IPAM: z.object({
+    Config: z.array(z.object({ Subnet: z.string(), Gateway: z.string().optional() })).nullable(),
+  }),
+});
+export type InspectedNetwork = z.infer<typeof InspectedNetwork>;
 
 /** Returns the ids of the containers whose network, process or IPC namespace a container shares. */
 export const joinedContainerIds = ({ HostConfig }: InspectedContainer): string[] =>

@@ -120,7 +120,13 @@ export function deployed(project: Project, setting: Setting = {}, labels = {}) {
     const parent = store(urnOf(component), "dockernet:index:BridgeNetwork", resource);
     store(parent, "docker:index/network:Network", resource, { id: `id-${name}` });
     const Config = (declared.ipam?.config ?? []).map(({ subnet = "" }) => ({ Subnet: subnet }));
-    const settings = { Driver: "bridge", Options: null, Internal: false };
+    const settings = {
+      Driver: "bridge",
+      Scope: "local",
+      Options: null,
+      Internal: false,
+      Attachable: false,
+    };
     return {
       Id: `id-${name}`,
       Name: name,
@@ -165,6 +171,8 @@ function inspected(
     Name: `/${name}`,
     Image: "",
     RestartCount: 0,
+    HostsPath: "",
+    ResolvConfPath: "",
     Config: {
       Labels: {
         "com.docker.compose.project": model.name,
@@ -178,8 +186,18 @@ function inspected(
       PortBindings: Object.fromEntries(ports),
       ExtraHosts: null,
     },
-    State: { Status: "running", StartedAt: "", FinishedAt: "", ExitCode: 0, OOMKilled: false },
+    State: {
+      Status: "running",
+      Running: true,
+      Paused: false,
+      Restarting: false,
+      Pid: 1,
+      StartedAt: "",
+      FinishedAt: "",
+      ExitCode: 0,
+      OOMKilled: false,
+    },
     Mounts,
-    NetworkSettings: { Ports: null, Networks: Object.fromEntries(networks) },
+    NetworkSettings: { SandboxKey: "", Ports: null, Networks: Object.fromEntries(networks) },
   };
 }

@@ -1,16 +1,9 @@
 import * as z from "zod";
+import { InspectedNetwork } from "../../../../components/internal/util/inspected.ts";
 import { readJson } from "../../../hosts/readJson.ts";
 import { inspectAsJson } from "../../../hosts/sessions.ts";
 import { swarmNodes } from "../../../hosts/swarm.ts";
 import { checkKind } from "../kind.ts";
-
-const Inspected = z.array(
-  z.object({
-    Scope: z.string(),
-    Attachable: z.boolean(),
-    IPAM: z.object({ Config: z.array(z.object({ Subnet: z.string() })).nullable() }),
-  }),
-);
 
 export default checkKind("swarmNetwork", {
   how:
@@ -19,7 +12,7 @@ export default checkKind("swarmNetwork", {
   mayBe: "a network that was removed by hand, or recreated with different settings",
   async probe({ on, network, expect }, sessions) {
     const described = await inspectAsJson(on, sessions(on).run, "network", [network]);
-    const [found] = readJson(Inspected, described, "docker network inspect");
+    const [found] = readJson(z.array(InspectedNetwork), described, "docker network inspect");
     if (!found) {
       // An engine that cannot reach the swarm's managers also reports that the network does not
       // exist. In that case, listing the nodes throws the real error.

@@ -174,6 +174,10 @@ describe("the error report for a container that failed to start", () => {
       const Health = { Status: "starting", Log: probe ? [{ ExitCode: -1, Output: probe }] : null };
       const State = {
         Status: code === undefined ? "running" : "exited",
+        Running: code === undefined,
+        Paused: false,
+        Restarting: false,
+        Pid: 0,
         ExitCode: code ?? 0,
         StartedAt: "",
         FinishedAt: "",

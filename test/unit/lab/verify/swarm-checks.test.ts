@@ -251,6 +251,11 @@ describe("the checks of Swarm mode", () => {
   ] as const) {
     it(`swarmNetwork ${what}`, async () => {
       const network = {
+        Id: "id",
+        Name: "net",
+        Driver: "overlay",
+        Labels: null,
+        Options: null,
         Scope: "swarm",
         Attachable: true,
         IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] },
