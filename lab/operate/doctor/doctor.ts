@@ -239,13 +239,14 @@ async function inspectHosts(
       : [];
   });
   const lost = judgeQuorum(config.identity.stack, memberStates);
+  const quorumFindings = lost ? [lost] : [];
   const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
   const hangs = lost !== undefined && config.labs.includes("overlay");
   const looked = await Promise.all(
     answering.map((host) => inspectPlannedHost(config, host, { up, hangs, isOverlayRunning })),
   );
   return [
-    ...findingsOn(answering[0]?.name ?? WORKSTATION_LABEL, lost ? [lost] : []),
+    ...findingsOn(answering[0]?.name ?? WORKSTATION_LABEL, quorumFindings),
     ...refused,
     ...looked.flatMap(({ findings }) => findings),
     ...(await inspectBetweenHosts(looked, config)),

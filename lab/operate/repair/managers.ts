@@ -6,7 +6,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";
 import { managersOf } from "../../hosts/swarm.ts";
-import { stepOn } from "../../recovery/step.ts";
+import { step, stepOn } from "../../recovery/step.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { readOutputs } from "../state/outputs.ts";
@@ -47,71 +47,93 @@ export function swarmLossSteps(environment: string, swarm: FoundSwarm | undefine
   const first = managers.find((name) => !gone.includes(name));
   if (first === undefined) return withoutManagers(environment, swarm);
   const lost = inState(managers, "left", "removed");
-  const [survivor = "", ...others] = inState(managers, "there");
+  const [survivor, ...others] = inState(managers, "member");
+  const hasSurvivor = survivor !== undefined;
   const needsNewCluster =
-    !hasQuorum && lost.length > failureTolerance(managers.length) && survivor !== "";
+    hasSurvivor && !hasQuorum && lost.length > failureTolerance(managers.length);
   // A node that has swarm data but cannot take part in the swarm is "excluded". Force such nodes to
   // leave only while the swarm has a quorum, because otherwise one may have the last copy of the
   // swarm's data.
   const excluded = hasQuorum ? inState(all, "excluded") : [];
-  const rejoins = survivor !== "" && [...lost, ...excluded].includes(first);
+  const mustFirstRejoin = hasSurvivor && (lost.includes(first) || excluded.includes(first));
   const holders =
     hasQuorum || needsNewCluster
-      ? inState(managers, "apart")
-      : inState(managers, "there", "apart", "excluded", "silent");
-  return [
-    ...stepOn(needsNewCluster ? [survivor] : [], {
-      id: "majority-lost",
-      what:
-        `no quorum of managers: ${lost.join(", ")} lost their data, so a majority ` +
-        "cannot be restored",
-      fix:
-        `copies the managers' data on ${survivor}, then ` +
-        "docker swarm init --force-new-cluster makes that node the only manager; " +
-        "services and networks are kept, and the other nodes join again",
-      repair: () => forceNewCluster(environment, survivor, others),
-    }),
-    ...stepOn(rejoins && off.includes(first) ? [first] : [], {
-      id: "node-stopped",
-      what: `the practice node ${first} is gone`,
-      fix: "npx pulumi up --target recreates the node",
-      repair: () => recreate(environment, first),
-    }),
-    ...stepOn(excluded, {
-      id: "node-excluded",
-      what: `engines whose swarm node is damaged or unknown to the managers: ${excluded.join(", ")}`,
-      fix:
-        "docker swarm leave --force on these nodes; the managers have a quorum, so " +
-        "no swarm data is lost",
-      repair: () => leave(environment, excluded),
-    }),
-    ...stepOn(rejoins ? [first] : [], {
-      id: "first-manager-left",
-      what: `${first}, which lets the other nodes into the swarm, is not in a swarm itself`,
-      fix: `${first} joins the swarm again through another manager`,
-      repair: () => rejoin(environment, first),
-    }),
-    ...stepOn(demoted.includes(first) ? [first] : [], {
-      id: "first-manager-demoted",
-      what: `${first}, which gives the other nodes their roles, is not a manager`,
-      fix: "docker node promote on another manager",
-      repair: () => promote(environment, first),
-    }),
-    ...stepOn(survivor === "" && holders.length === 0 ? inState([first], "left") : [], {
-      id: "swarm-lost",
-      what: "all managers have left the swarm, and its data is gone",
-      fix:
-        "npx pulumi up --replace creates a new swarm, with the lab's networks and " +
-        "services; volumes are kept",
-      repair: async () =>
-        replace(
-          environment,
-          urnsOf(nodeScriptsOf(first, (await readExport(environment)).resources)),
-        ),
-    }),
-    ...heldBy(environment, holders),
-  ];
+      ? inState(managers, "other-swarm")
+      : inState(managers, "member", "other-swarm", "excluded", "silent");
+  const isSwarmLost = !hasSurvivor && holders.length === 0 && states.get(first) === "left";
+
+  const steps: Finding[] = [];
+  if (needsNewCluster) steps.push(newClusterStep(environment, survivor, others, lost));
+  if (mustFirstRejoin && off.includes(first)) steps.push(recreateNodeStep(environment, first));
+  if (excluded.length > 0) steps.push(leaveStep(environment, excluded));
+  if (mustFirstRejoin) steps.push(rejoinStep(environment, first));
+  if (demoted.includes(first)) steps.push(promoteStep(environment, first));
+  if (isSwarmLost) steps.push(newSwarmStep(environment, first));
+  return [...steps, ...heldBy(environment, holders)];
 }
+
+const newClusterStep = (
+  environment: string,
+  survivor: string,
+  others: readonly string[],
+  lost: readonly string[],
+): Finding =>
+  step({
+    id: "majority-lost",
+    on: survivor,
+    what: `no quorum of managers: ${lost.join(", ")} lost their data, so a majority cannot be restored`,
+    fix:
+      `copies the managers' data on ${survivor}, then ` +
+      "docker swarm init --force-new-cluster makes that node the only manager; " +
+      "services and networks are kept, and the other nodes join again",
+    repair: () => forceNewCluster(environment, survivor, others),
+  });
+
+const recreateNodeStep = (environment: string, first: string): Finding =>
+  step({
+    id: "node-stopped",
+    on: first,
+    what: `the practice node ${first} is gone`,
+    fix: "npx pulumi up --target recreates the node",
+    repair: () => recreate(environment, first),
+  });
+
+const leaveStep = (environment: string, excluded: readonly string[]): Finding =>
+  step({
+    id: "node-excluded",
+    on: excluded.join(", "),
+    what: `engines whose swarm node is damaged or unknown to the managers: ${excluded.join(", ")}`,
+    fix: "docker swarm leave --force on these nodes; the managers have a quorum, so no swarm data is lost",
+    repair: () => leave(environment, excluded),
+  });
+
+const rejoinStep = (environment: string, first: string): Finding =>
+  step({
+    id: "first-manager-left",
+    on: first,
+    what: `${first}, which lets the other nodes into the swarm, is not in a swarm itself`,
+    fix: `${first} joins the swarm again through another manager`,
+    repair: () => rejoin(environment, first),
+  });
+
+const promoteStep = (environment: string, first: string): Finding =>
+  step({
+    id: "first-manager-demoted",
+    on: first,
+    what: `${first}, which gives the other nodes their roles, is not a manager`,
+    fix: "docker node promote on another manager",
+    repair: () => promote(environment, first),
+  });
+
+const newSwarmStep = (environment: string, first: string): Finding =>
+  step({
+    id: "swarm-lost",
+    on: first,
+    what: "all managers have left the swarm, and its data is gone",
+    fix: "npx pulumi up --replace creates a new swarm, with the lab's networks and services; volumes are kept",
+    repair: async () =>
+      replace(environment, urnsOf(nodeScriptsOf(first, (await readExport(environment)).resources))),
+  });
 
 /**
  * Returns the steps for a swarm whose manager hosts are all marked as gone. The swarm is recreated

@@ -1,7 +1,7 @@
-import { setTimeout } from "node:timers/promises";
 import { failureTolerance } from "../../../components/etcd/args/settings.ts";
 import { objectName } from "../../../components/internal/util/identity.ts";
 import { hostId, parseNodeId } from "../../../components/internal/util/nodeId.ts";
+import { poll } from "../../../components/internal/util/poll.ts";
 import {
   managersOf,
   nodesOfAny,
@@ -22,15 +22,22 @@ import { goneHosts } from "../state/logins.ts";
 
 /**
  * The condition in which a swarm node was found:
- * - `there`: the node's engine is a member of the swarm.
+ * - `member`: the node's engine is a member of the swarm.
  * - `left`: the engine is not in any swarm.
- * - `apart`: the engine manages a different swarm.
+ * - `other-swarm`: the engine manages a different swarm.
  * - `excluded`: the engine has swarm data, but cannot take part or is not listed by the managers.
  * - `locked`: the engine is a manager with autolock that has restarted, and waits for its key.
  * - `silent`: the host does not respond, but may come back.
  * - `removed`: the host was removed together with its data.
  */
-export type NodeState = "there" | "left" | "apart" | "excluded" | "locked" | "silent" | "removed";
+export type NodeState =
+  | "member"
+  | "left"
+  | "other-swarm"
+  | "excluded"
+  | "locked"
+  | "silent"
+  | "removed";
 
 /** The observed condition of an environment's swarm and of each node in the swarm. */
 export interface FoundSwarm {
@@ -142,11 +149,8 @@ export function losesQuorum(
  */
 async function isLeaderless(listNodes: () => Promise<unknown>, slowness: number): Promise<boolean> {
   const end = Date.now() + LEADER_MS * slowness;
-  do {
-    if ((await listNodes()) === undefined) return true;
-    await setTimeout(POLL_INTERVAL_MS);
-  } while (Date.now() < end);
-  return false;
+  const nodes = await poll(listNodes, { until: (nodes) => !nodes, end, pauseMs: POLL_INTERVAL_MS });
+  return nodes === undefined;
 }
 
 const localContainers = ({ here }: EnvironmentContext) =>
@@ -179,10 +183,10 @@ async function inspectNode(
     return { state: (await isRemoved(context, name)) ? "removed" : "silent" };
   const { state, nodeId, isManager, managers } = membership.self;
   if (membership.kind === "member") {
-    return { state: "there", nodeId, managers, isWorker: state === "active" && !isManager };
+    return { state: "member", nodeId, managers, isWorker: state === "active" && !isManager };
   }
   const answers = isManager && (await swarmNodes(session).catch(() => undefined)) !== undefined;
-  return { state: answers ? "apart" : "excluded", nodeId };
+  return { state: answers ? "other-swarm" : "excluded", nodeId };
 }
 
 /**

@@ -11,28 +11,28 @@ describe("lab recover on a swarm that has lost nodes", () => {
   // Each case has the `NodeState` of the managers a, b and c and of the optional worker d, whether
   // the swarm has a quorum, and the expected findings.
   const CASES: [states: string, hasQuorum: boolean, ...found: string[]][] = [
-    ["there there there", true],
-    ["there there silent", true],
-    ["there there removed", true],
-    ["there there removed left", true],
-    ["there there excluded excluded", true, "node-excluded c, d"],
-    ["left there there", true, "first-manager-left a"],
-    ["excluded there there", true, "node-excluded a", "first-manager-left a"],
-    ["there apart apart", true, "swarm-held b, c"],
-    ["there removed left", false, "majority-lost a"],
-    ["removed left there", false, "majority-lost c", "first-manager-left a"],
-    ["left silent there", false, "first-manager-left a", "swarm-held b, c"],
-    ["there removed silent", false, "swarm-held a, c"],
-    ["there silent silent", false, "swarm-held a, b, c"],
-    ["there silent excluded", false, "swarm-held a, b, c"],
-    ["there excluded excluded", false, "swarm-held a, b, c"],
+    ["member member member", true],
+    ["member member silent", true],
+    ["member member removed", true],
+    ["member member removed left", true],
+    ["member member excluded excluded", true, "node-excluded c, d"],
+    ["left member member", true, "first-manager-left a"],
+    ["excluded member member", true, "node-excluded a", "first-manager-left a"],
+    ["member other-swarm other-swarm", true, "swarm-held b, c"],
+    ["member removed left", false, "majority-lost a"],
+    ["removed left member", false, "majority-lost c", "first-manager-left a"],
+    ["left silent member", false, "first-manager-left a", "swarm-held b, c"],
+    ["member removed silent", false, "swarm-held a, c"],
+    ["member silent silent", false, "swarm-held a, b, c"],
+    ["member silent excluded", false, "swarm-held a, b, c"],
+    ["member excluded excluded", false, "swarm-held a, b, c"],
     ["silent removed removed", false, "swarm-held a"],
     ["excluded left silent", false, "swarm-held a, c"],
     ["left left removed", false, "swarm-lost a"],
     ["left left left", false, "swarm-lost a"],
     ["left left silent", false, "swarm-held c"],
-    ["there there locked", true, "swarm-locked c"],
-    ["there locked locked", false, "swarm-locked b, c"],
+    ["member member locked", true, "swarm-locked c"],
+    ["member locked locked", false, "swarm-locked b, c"],
     ["locked left removed", false, "swarm-locked a"],
   ];
   const steps = (
@@ -70,29 +70,29 @@ describe("lab recover on a swarm that has lost nodes", () => {
     }));
     const loses = (found: Readonly<Record<string, FoundNode>>) =>
       losesQuorum(listed, new Map(Object.entries(found)));
-    const there = (name: string): FoundNode => ({ state: "there", nodeId: `id-${name}` });
-    assert.equal(loses({ a: there("a"), b: { state: "left" }, c: { state: "removed" } }), true);
-    assert.equal(loses({ a: there("a"), b: { state: "left" }, c: there("other") }), true);
+    const member = (name: string): FoundNode => ({ state: "member", nodeId: `id-${name}` });
+    assert.equal(loses({ a: member("a"), b: { state: "left" }, c: { state: "removed" } }), true);
+    assert.equal(loses({ a: member("a"), b: { state: "left" }, c: member("other") }), true);
     assert.equal(
-      loses({ a: there("a"), b: there("b"), c: { state: "left" }, d: { state: "left" } }),
+      loses({ a: member("a"), b: member("b"), c: { state: "left" }, d: { state: "left" } }),
       false,
     );
-    assert.equal(loses({ a: there("a"), b: { state: "silent" }, c: { state: "silent" } }), false);
+    assert.equal(loses({ a: member("a"), b: { state: "silent" }, c: { state: "silent" } }), false);
   });
   it("ignores hosts marked gone, and abandons the swarm only if just workers remain", () => {
     const gone = ["a"];
-    assert.deepEqual(found("removed there there", true, [..."abc"], { gone }), []);
-    assert.deepEqual(found("removed there", false, [..."ab"], { gone }), ["majority-lost b"]);
-    assert.deepEqual(found("removed there left", false, gone, { gone, workers: ["b"] }), [
+    assert.deepEqual(found("removed member member", true, [..."abc"], { gone }), []);
+    assert.deepEqual(found("removed member", false, [..."ab"], { gone }), ["majority-lost b"]);
+    assert.deepEqual(found("removed member left", false, gone, { gone, workers: ["b"] }), [
       "managers-gone b",
     ]);
-    for (const third of ["there", "silent", "excluded"])
-      assert.deepEqual(found(`removed there ${third}`, false, gone, { gone, workers: ["b"] }), [
+    for (const third of ["member", "silent", "excluded"])
+      assert.deepEqual(found(`removed member ${third}`, false, gone, { gone, workers: ["b"] }), [
         "swarm-held c",
       ]);
   });
   it("recovers from a single manager if two of four managers are lost", () => {
-    assert.deepEqual(found("there there left left", false, [..."abcd"]), ["majority-lost a"]);
-    assert.match(steps("there there left removed", false, [..."abcd"])[0]?.what ?? "", /: c, d /);
+    assert.deepEqual(found("member member left left", false, [..."abcd"]), ["majority-lost a"]);
+    assert.match(steps("member member left removed", false, [..."abcd"])[0]?.what ?? "", /: c, d /);
   });
 });
