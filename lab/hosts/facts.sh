@@ -52,7 +52,7 @@ engine() {
 # engine needs apparmor_parser to load the AppArmor profile for containers.
 apparmor() {
   is_apparmor_enabled || return 0
-  if has_program apparmor_parser; then echo "apparmor there"; else echo "apparmor missing"; fi
+  if has_program apparmor_parser; then echo "apparmor available"; else echo "apparmor missing"; fi
 }
 
 images() { timeout "$((8 * ${SLOWNESS:-1}))" docker image ls --format 'image {{.Repository}}:{{.Tag}}' 2>/dev/null; }

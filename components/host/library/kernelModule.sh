@@ -1,18 +1,18 @@
 # shellcheck shell=sh
 # Finds out whether this host's kernel has a module, without loading the module.
 
-# print_module_state NAME: prints `there` if the kernel module is available, `missing` if the module
+# print_module_state NAME: prints `available` if the kernel has the module, `missing` if the module
 # is absent or disabled, and `unknown` if the host gives no way to find out.
 print_module_state() {
   local module="$1" release modules_folder
   release=$(uname -r) || return
   modules_folder=/lib/modules/$release
   if [ -d "/sys/module/$module" ] || grep -qs "/$module\.ko" "$modules_folder/modules.builtin"; then
-    echo there
+    echo available
   elif [ ! -d "$modules_folder" ] || ! command -v modprobe >/dev/null; then
     print_configured_module_state "$module" "$release"
   elif is_module_loadable "$module"; then
-    echo there
+    echo available
   else
     echo missing
   fi
@@ -32,7 +32,7 @@ print_configured_module_state() {
   setting=$(zcat /proc/config.gz 2>/dev/null | cat - "/boot/config-$2" 2>/dev/null |
     grep -Em 1 "^(# )?CONFIG_${option}[= ]") || setting=
   case $setting in
-  *=y) echo there ;;
+  *=y) echo available ;;
   *" is not set") echo missing ;;
   *) echo unknown ;;
   esac

@@ -55,7 +55,7 @@ function judgePing(facts: Facts): Finding[] {
 /** Checks that the kernel has a module. `without` is the finding to return for a missing module. */
 function judgeModule(facts: Facts, name: string, without: Finding): Finding {
   const state = facts.get(`module.${name}`);
-  if (state === "there") return ok(without.id, `the kernel has ${name}`);
+  if (state === "available") return ok(without.id, `the kernel has ${name}`);
   return state === "missing" ? without : skipped(without.id, `kernel module ${name} not checked`);
 }
 
@@ -72,7 +72,7 @@ function withoutModule(name: string): Finding {
  * module only on demand, and the engine in a container cannot load any module.
  */
 export function judgeBridgeFilter(facts: Facts): Finding[] {
-  const isLoadable = facts.get("module.br_netfilter") === "there";
+  const isLoadable = facts.get("module.br_netfilter") === "available";
   if (!isLoadable || facts.get("bridge-filter") !== "off") return [];
   return [
     warning("bridge-filter", "the kernel module br_netfilter is not loaded", {
@@ -118,7 +118,7 @@ function judgeForwarding(facts: Facts): Finding {
  */
 function judgeAppArmor(state: string | undefined): Finding[] {
   const id = "apparmor";
-  if (state === "there") return [ok(id, "the engine can load AppArmor profiles")];
+  if (state === "available") return [ok(id, "the engine can load AppArmor profiles")];
   if (state !== "missing") return [];
   const why =
     "the engine needs apparmor_parser to load its profile, " +

@@ -87,7 +87,7 @@ const CONFIG = configOf();
 /** The script output for a healthy host that can run every lab. */
 const WELL = [
   ...recorded("20.10"),
-  ...modulesOf(COMPATIBLE_LABS).map((name) => `module.${name} there`),
+  ...modulesOf(COMPATIBLE_LABS).map((name) => `module.${name} available`),
   ...linesOf({
     user: "0 root",
     forward: "1",
@@ -199,7 +199,7 @@ const HOSTS: readonly (readonly [what: string, Facets, ...expected: string[]])[]
     "warning memory",
   ],
   ["exactly the minimum disk space and memory", { disk: "1048576 /", memory: "524288" }],
-  ["AppArmor and apparmor_parser", { apparmor: "there" }],
+  ["AppArmor and apparmor_parser", { apparmor: "available" }],
   ["AppArmor but no apparmor_parser", { apparmor: "missing" }, "problem apparmor"],
   ["a user who is not root", { user: "1000 ann" }, "problem root"],
   [
@@ -464,7 +464,9 @@ describe("the individual checks of lab doctor", () => {
 
   it("reports an unwritable /etc as read-only for root, and as missing root for a user", () => {
     const judge = (user: string) =>
-      bad(judgeHost(facts({ user, "module.veth": "there", unwritable: "/etc" }), ["namespaces"]));
+      bad(
+        judgeHost(facts({ user, "module.veth": "available", unwritable: "/etc" }), ["namespaces"]),
+      );
     assert.deepEqual(judge("0 root"), ["problem read-only", "skipped firewall"]);
     assert.deepEqual(judge("1000 ann"), ["problem root", "skipped firewall"]);
   });

@@ -120,7 +120,7 @@ describe("the components of Swarm mode", () => {
       ]).catch(({ stdout }: { readonly stdout: string }) => stdout);
     assert.match(await says(true, "missing"), /^the kernel of \S+ has no ESP \(esp4\)/);
     for (const [encrypted, state] of [
-      [true, "there"],
+      [true, "available"],
       [true, "unknown"],
       [false, "missing"],
     ] as const)
