@@ -17,12 +17,13 @@ import { labelsOf, referenceTo, type StateResource } from "./state.ts";
 /** Returns each machine with a pinned key once. `state` is in plain text. */
 export function machinesIn(state: readonly StateResource[]): Machine[] {
   // A provider may name a key file of another workstation, while a script's login has the key.
-  const rankOf = (machine: Machine) =>
-    Number(usesSudo(machine)) + Number("login" in machine.access);
+  const hasLogin = ({ access }: Machine) => "login" in access;
+  const loginsFirst = (a: Machine, b: Machine) => Number(hasLogin(b)) - Number(hasLogin(a));
+  const sudoFirst = (a: Machine, b: Machine) => Number(usesSudo(b)) - Number(usesSudo(a));
   const all = state
     .flatMap((each) => machineOf(each) ?? [])
     .filter(({ hostKey }) => hostKey)
-    .sort((one, other) => rankOf(other) - rankOf(one));
+    .sort((a, b) => loginsFirst(a, b) || sudoFirst(a, b));
   return all.filter((machine) => all.find((each) => isSameMachine(each, machine)) === machine);
 }
 

@@ -105,15 +105,18 @@ export async function smallMtuFaults(
   sender: Hop,
   size: number,
 ): Promise<Finding[]> {
-  const rank = (hop: Hop) => mtuOf(hop) + (hop.device.kind === "bridge" ? 0.5 : 0);
-  const [hop] = hops.filter((each) => mtuOf(each) < size).sort((a, b) => rank(a) - rank(b));
+  const isBridge = ({ device }: Hop) => device.kind === "bridge";
+  const byMtu = (a: Hop, b: Hop) => mtuOf(a) - mtuOf(b);
+  const portsFirst = (a: Hop, b: Hop) => Number(isBridge(a)) - Number(isBridge(b));
+  const tooSmall = hops.filter((each) => mtuOf(each) < size);
+  const [hop] = tooSmall.sort((a, b) => byMtu(a, b) || portsFirst(a, b));
   if (!hop) return [];
   const needed = size + (hop.isTunnelled ? VXLAN_BYTES : 0);
   const what =
     `${interfacePhrase(hop)} has the MTU ${hop.device.link.mtu}, ` +
     `too small for packets of ${needed} bytes`;
   const peer = await graph.peerOf(hop);
-  if (hop.device.kind === "bridge" || (peer?.device.link.mtu ?? 0) >= needed)
+  if (isBridge(hop) || (peer?.device.link.mtu ?? 0) >= needed)
     return [problem("mtu", what, linkSetCommand(hop, sh`mtu ${needed}`))];
   // The interface with the small MTU has no veth peer that accepts the larger packets, so raising
   // its MTU would not help. The fix lowers the sender's MTU instead.

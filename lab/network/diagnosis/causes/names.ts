@@ -54,11 +54,13 @@ export async function likeliestContainerNamed(
   const all = container
     ? await containersAround(graph, netns.host)
     : [...(await netns.host.session.containers()).values()];
-  const rank = (each: Container) => {
-    const isSameProject = each.labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT];
-    return 4 * Number(isSameProject) + 2 * Number(each.name === name) + Number(each.running);
-  };
-  return all.filter((each) => namesFor(each).includes(name)).sort((a, b) => rank(b) - rank(a))[0];
+  const isInProject = ({ labels }: Container) =>
+    labels[COMPOSE_PROJECT] === container?.labels[COMPOSE_PROJECT];
+  const likeliestFirst = (a: Container, b: Container) =>
+    Number(isInProject(b)) - Number(isInProject(a)) ||
+    Number(b.name === name) - Number(a.name === name) ||
+    Number(b.running) - Number(a.running);
+  return all.filter((each) => namesFor(each).includes(name)).sort(likeliestFirst)[0];
 }
 
 /**
