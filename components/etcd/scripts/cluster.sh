@@ -175,6 +175,11 @@ list_member_rows_with_retries() {
 
 # print_column LINE NUMBER: LINE is a ROW or a line of `etcdctl endpoint status`.
 print_column() { echo "$1" | awk -F ', *' -v column="$2" '{ print $column }'; }
+print_row_status() { print_column "$1" 2; }
+print_row_name() { print_column "$1" 3; }
+print_row_peer_url() { print_column "$1" 4; }
+print_row_client_url() { print_column "$1" 5; }
+print_endpoint_id() { print_column "$1" 2; }
 
 # has_member_id ROWS ID
 has_member_id() { contains "$NEWLINE$1" "$NEWLINE$2, "; }
@@ -184,7 +189,10 @@ count_voters() { select_lines "$1" -Evc ', true$'; }
 
 # print_urls_in_rows ROWS: prints the URLS of these members. An unstarted member has none.
 print_urls_in_rows() {
-  echo "$1" | awk -F ', ' '$5 { printf "%s%s", (count++ ? "," : ""), $5 } END { print "" }'
+  echo "$1" | awk -F ', ' '
+    { client_url = $5 }
+    client_url { printf "%s%s", (count++ ? "," : ""), client_url }
+    END { print "" }'
 }
 
 # update_peer_url URL PEER_URL: registers PEER_URL as the peer URL of the member that responds at
@@ -192,7 +200,7 @@ print_urls_in_rows() {
 update_peer_url() {
   local output id
   if output=$(run_etcdctl "$1" 3 endpoint status); then
-    id=$(print_column "$output" 2) || return
+    id=$(print_endpoint_id "$output") || return
     if has_peer_url "$1" "$id" "$2"; then return 0; fi
     if output=$(run_etcdctl "$1" 5 member update "$id" --peer-urls "$2"); then return 0; fi
   fi
@@ -206,7 +214,7 @@ has_peer_url() {
   local rows row peer_url
   rows=$(list_member_rows "$1") || return 1
   row=$(select_lines "$rows" -e "^$2, ") || return 1
-  peer_url=$(print_column "$row" 4) || return 1
+  peer_url=$(print_row_peer_url "$row") || return 1
   [ "$peer_url" = "$3" ]
 }
 
@@ -228,11 +236,11 @@ remove_member() {
 hand_over_leadership() {
   local leaving_id="${2%%,*}" leader_url='' successor_id=''
   local leaving_url urls url status id
-  leaving_url=$(print_column "$2" 5) || return
+  leaving_url=$(print_row_client_url "$2") || return
   urls=$(echo "$1,$leaving_url" | tr , ' ') || return
   for url in $urls; do
     status=$(run_etcdctl "$url" 3 endpoint status) || continue
-    id=$(print_column "$status" 2) || return
+    id=$(print_endpoint_id "$status") || return
     if [ "$id" != "$leaving_id" ]; then
       successor_id=$id
     elif is_leader_status "$status"; then

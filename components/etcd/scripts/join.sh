@@ -109,25 +109,26 @@ remove_blocking_members() {
   local rows row
   rows=$(list_member_rows_with_retries "$cluster_urls")
   echo "$rows" | while read -r row; do
-    is_blocking_member "$row" || continue
+    is_blocking_member "$row" "$NAME" "$own_peer_url" || continue
     remove_member "$cluster_urls" "$row" || postpone_join "$removal_error"
   done
 }
 
-# is_blocking_member ROW: succeeds for an entry that would keep the cluster from accepting a new
-# member: this member's own old entry, whose data is lost, or an unresponsive member that is no
-# longer configured.
+# is_blocking_member ROW NAME PEER_URL: succeeds for an entry that would keep the cluster from
+# accepting the new member NAME at PEER_URL: that member's own old entry, whose data is lost, or an
+# unresponsive member that is no longer configured.
 is_blocking_member() {
+  local new_name="$2" new_peer_url="$3"
   local status name peer_url client_url
-  status=$(print_column "$1" 2) || exit
-  name=$(print_column "$1" 3) || exit
-  peer_url=$(print_column "$1" 4) || exit
-  client_url=$(print_column "$1" 5) || exit
-  if [ "$peer_url" = "$own_peer_url" ] && [ "${name:-$NAME}" = "$NAME" ]; then
+  status=$(print_row_status "$1") || exit
+  name=$(print_row_name "$1") || exit
+  peer_url=$(print_row_peer_url "$1") || exit
+  client_url=$(print_row_client_url "$1") || exit
+  if [ "$peer_url" = "$new_peer_url" ] && [ "${name:-$new_name}" = "$new_name" ]; then
     [ "$status" = started ] # An earlier attempt has added an unstarted entry, which is used again.
     return
   fi
-  if [ "$name" != "$NAME" ] && is_configured_member "$name" "$peer_url"; then return 1; fi
+  if [ "$name" != "$new_name" ] && is_configured_member "$name" "$peer_url"; then return 1; fi
   [ -z "$client_url" ] || ! is_healthy "$client_url" 2
 }
 
@@ -170,7 +171,8 @@ print_initial_cluster() {
   local rows
   rows=$(list_member_rows_with_retries "$cluster_urls") || return
   echo "$rows" | awk -F ', ' -v name="$NAME" -v own="$own_peer_url" '{
-    count = split($4, urls, ",")
+    peer_urls = $4
+    count = split(peer_urls, urls, ",")
     for (i = 1; i <= count; i++)
       printf "%s%s=%s", (printed++ ? "," : ""), (urls[i] == own ? name : "m" NR), urls[i]
   }'

@@ -246,7 +246,9 @@ list_unconfigured_members() {
   local rows peer_urls
   rows=$(list_member_rows_with_retries "$cluster_urls") || return
   peer_urls=$(echo "$PEERS" | awk '{ printf " %s ", $3 }') || return
-  echo "$rows" | awk -F ', ' -v configured="$peer_urls" 'index(configured, " " $4 " ") == 0'
+  echo "$rows" | awk -F ', ' -v configured="$peer_urls" '
+    { peer_url = $4 }
+    index(configured, " " peer_url " ") == 0'
 }
 
 update_peer_urls() {
@@ -263,8 +265,8 @@ remove_member_with_retries() {
   deadline=$(print_deadline "$TIMEOUT")
   until remove_member "$cluster_urls" "$1"; do
     if is_past "$deadline"; then
-      name=$(print_column "$1" 3)
-      peer_url=$(print_column "$1" 4)
+      name=$(print_row_name "$1")
+      peer_url=$(print_row_peer_url "$1")
       echo "etcd: the member $name ($peer_url) could not be removed within $TIMEOUT s: $removal_error" >&2
       return 1
     fi

@@ -78,9 +78,9 @@ list_earlier_starts() {
   rows=$(list_member_rows_with_retries "$cluster_urls") || return
   rows=$(echo "$rows" | sort) || return
   urls=$(echo "$rows" | awk -F ', ' -v own="${own_client_url:?}" '
-    { url[NR] = $5 }
-    $5 == own { own_row = NR }
-    END { for (row = 1; row < own_row; row++) print url[row] }') || return
+    { client_url[NR] = $5 }
+    client_url[NR] == own { own_row = NR }
+    END { for (row = 1; row < own_row; row++) print client_url[row] }') || return
   for url in $urls; do
     echo "$url $(print_start_time "$url")"
   done

@@ -95,7 +95,7 @@ check_upgrade_to_3_6() {
 check_patch_releases() {
   local urls url versions version
   retry_until_answer read_member_rows
-  urls=$(print_column "$member_rows" 5) || exit
+  urls=$(print_row_client_url "$member_rows") || exit
   for url in $urls; do
     versions=$(print_versions "$url") || exit
     version=${versions% *}
