@@ -19,7 +19,7 @@ import { PROJECT } from "../../../../../toolchain/environment.ts";
 import { fakePrograms } from "../../../fakes.ts";
 
 const SHARED = ["prelude", "look", "owned", "engineObjects"].map(
-  (name) => `components/host/script/${name}.sh`,
+  (name) => `components/host/library/${name}.sh`,
 );
 const urlOf = (file: string) => pathToFileURL(join(PROJECT, file));
 const textOf = (file: string) => readFileSync(join(PROJECT, file), "utf8");
