@@ -7,8 +7,9 @@ import { labRecoverCommand } from "../internal/pulumi/commandLines.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { readFacts } from "../internal/shell/facts.ts";
+import { EtcdMemberRecord } from "../internal/state/records/etcd.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import type { EtcdMemberPlace, EtcdSettings } from "./args/args.ts";
-import { formatEtcdFlags } from "./args/flags.ts";
 import { type MemberIdentity, memberLine } from "./args/settings.ts";
 import type { IssuedCertificate } from "./certificates/certificates.ts";
 import type { Roster } from "./members/rosterRules.ts";
@@ -85,7 +86,15 @@ export class EtcdMember extends pulumi.ComponentResource {
   constructor(name: string, args: EtcdMemberArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:EtcdMember", name, {}, componentOptions(opts));
     const { host, member, issued } = args;
-    const disk = host.kind === "ssh" ? host.disk : undefined;
+    const record = EtcdMemberRecord.write({
+      memberName: args.memberName,
+      token: args.token,
+      address: gated(member.address, awaitAddresses(host, [member.address])),
+      peerPort: member.peerPort,
+      flags: pulumi.output(args.flags ?? {}),
+      ca: issued?.caCertificate ?? "",
+      disk: host.kind === "ssh" ? host.disk : undefined,
+    });
 
     const script = new HostScript(
       name,
@@ -93,11 +102,8 @@ export class EtcdMember extends pulumi.ComponentResource {
         host,
         script: new URL("scripts/member.sh", import.meta.url),
         variables: {
-          NAME: args.memberName,
-          ADDRESS: gated(member.address, awaitAddresses(host, [member.address])),
+          ...record,
           CLIENT_PORT: member.clientPort.apply(String),
-          PEER_PORT: member.peerPort.apply(String),
-          TOKEN: args.token,
           MEMBERS: args.initialCluster,
           PEERS: pulumi
             .all([member, args.peers])
@@ -106,17 +112,14 @@ export class EtcdMember extends pulumi.ComponentResource {
           ALONE: args.recovery,
           CHOSEN: args.chosen,
           SLOWNESS: args.slowness,
-          FLAGS: pulumi.output(args.flags ?? {}).apply(formatEtcdFlags),
           SUPERVISOR: args.supervisor ?? "systemd",
-          OWNER: args.owner ?? "",
+          ...OwnerRecord.write({ owner: args.owner ?? "" }),
           LAB_RECOVER: labRecoverCommand(),
-          CA: issued?.caCertificate ?? "",
           CERTIFICATE: issued?.certificate ?? "",
           KEY: issued?.key ?? "",
-          ...(disk !== undefined && { DISK: disk }),
           ...args.installation,
         },
-        identity: ["NAME", "TOKEN"],
+        identity: EtcdMemberRecord.variables("memberName", "token"),
         isOutsideEngine: true,
         hasExisted: args.hasExisted,
         timeoutSec: MEMBER_TIMEOUT_SEC,
@@ -129,7 +132,7 @@ export class EtcdMember extends pulumi.ComponentResource {
     // TLS key or the archive's URL. The output itself contains no secret.
     const lastRun = lastRunOf(resourceNameOf(name, host), host, this);
     this.started = pulumi.unsecret(script.stdout).apply(async (printed) => {
-      const known = copiesIn((await lastRun)?.stdout ?? "");
+      const known = copiesIn((await lastRun)?.output ?? "");
       for (const folder of copiesIn(printed).filter((each) => !known.includes(each)))
         await logWarning(copyNotice(args.memberName, folder), this);
       return printed.replace(/\n.*/s, "");

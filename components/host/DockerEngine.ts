@@ -4,9 +4,10 @@ import { noteHarmless } from "../internal/pulumi/independent.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
 import { refusal } from "../internal/pulumi/sdk.ts";
 import { urlVariable } from "../internal/pulumi/urlVariable.ts";
-import { parseAssignments } from "../internal/shell/scriptText.ts";
+import { DockerEngineRecord } from "../internal/state/records/host.ts";
+import type { ScriptRun } from "../internal/state/scriptRun.ts";
 import { ownerOf } from "../internal/util/identity.ts";
-import { type LastRun, lastRunOf, resourceNameOf } from "./access/lastRun.ts";
+import { lastRunOf, resourceNameOf } from "./access/lastRun.ts";
 import { peersProblem, peerVariables } from "./docker/peers.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "./docker/source.ts";
 import { type Host, HostScript } from "./HostScript.ts";
@@ -94,14 +95,14 @@ export class DockerEngine extends pulumi.ComponentResource {
 
     const owner = pulumi.output(args.owner).apply((given) => given || ownerOf(ownIdentity()));
     const lastRun = lastRunOf(resourceNameOf(name, args.host), args.host, this);
+    const formerOwner = owner.apply(async (known) => formerOwnerOf(known, await lastRun));
     const script = new HostScript(
       name,
       {
         host: args.host,
         script: new URL("docker/engine.sh", import.meta.url),
         variables: {
-          OWNER: owner,
-          FORMER_OWNER: owner.apply(async (known) => formerOwnerOf(known, await lastRun)),
+          ...DockerEngineRecord.write({ owner, formerOwner }),
           ...engineVariables(source),
           ...peerVariables(peers),
           ...urlVariable(this, "Docker", url),
@@ -124,7 +125,8 @@ export class DockerEngine extends pulumi.ComponentResource {
 }
 
 /** The former owner stays among the variables, or the next update would run the script again. */
-function formerOwnerOf(owner: string, last: LastRun | undefined): string {
-  const { OWNER = owner, FORMER_OWNER = "" } = parseAssignments(last?.stdin ?? "");
-  return OWNER === owner ? FORMER_OWNER : OWNER;
+function formerOwnerOf(owner: string, last: ScriptRun | undefined): string {
+  const recorded = DockerEngineRecord.read(last);
+  if (!recorded) return "";
+  return recorded.owner === owner ? recorded.formerOwner : recorded.owner;
 }

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { type Identity, ownerOf } from "../internal/util/identity.ts";
 import { HostScript } from "./HostScript.ts";
 
@@ -30,7 +31,10 @@ export class EngineIdentity extends pulumi.ComponentResource {
       {
         host: { kind: "local" },
         script: new URL("identity/identity.sh", import.meta.url),
-        variables: { OWNER: ownerOf(args.identity), ADDRESS: args.address },
+        variables: {
+          ...OwnerRecord.write({ owner: ownerOf(args.identity) }),
+          ADDRESS: args.address,
+        },
         previousOutput: true,
       },
       childOptions(opts, { parent: this }),

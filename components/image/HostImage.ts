@@ -5,6 +5,7 @@ import { childOptions, componentOptions } from "../internal/pulumi/childOptions.
 import { gated } from "../internal/pulumi/gated.ts";
 import { asImageId } from "../internal/pulumi/imageIds.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { ownerOf } from "../internal/util/identity.ts";
 import { stackImageName } from "./on-host/ownName.ts";
 
@@ -56,7 +57,7 @@ export class HostImage extends pulumi.ComponentResource {
         script: new URL("on-host/image.sh", import.meta.url),
         variables: {
           NAME: reference,
-          OWNER: ownerOf(ownIdentity()),
+          ...OwnerRecord.write({ owner: ownerOf(ownIdentity()) }),
           PULLED: withoutNeedlessTag(pulled),
           FILES: encoded(files),
           ADVICE: advice,

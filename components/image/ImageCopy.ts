@@ -6,6 +6,7 @@ import { childOptions, componentOptions } from "../internal/pulumi/childOptions.
 import { gated } from "../internal/pulumi/gated.ts";
 import { asImageId } from "../internal/pulumi/imageIds.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { ownerOf } from "../internal/util/identity.ts";
 import { stackImageName } from "./on-host/ownName.ts";
 
@@ -96,7 +97,7 @@ export class ImageCopy extends pulumi.ComponentResource {
         script: named ? KEEP_NAMED : KEEP,
         variables: {
           IMAGE: sent.stdout.apply((text) => text.trim()),
-          ...(named && { NAME: named, OWNER: ownerOf(ownIdentity()) }),
+          ...(named && { NAME: named, ...OwnerRecord.write({ owner: ownerOf(ownIdentity()) }) }),
         },
         determinedBy: ["IMAGE"],
         expected: "sha256:[0-9a-f]{64}",

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host/HostScript.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { type Identity, ownerOf } from "../internal/util/identity.ts";
 
 export interface AddressReservationArgs {
@@ -59,7 +60,7 @@ export class AddressReservation extends pulumi.ComponentResource {
         host: args.host,
         script: new URL("scripts/reservation.sh", import.meta.url),
         variables: {
-          OWNER: ownerOf(args.identity),
+          ...OwnerRecord.write({ owner: ownerOf(args.identity) }),
           INTERFACES: joined(args.interfaces, " "),
           SUBNETS: joined(args.subnets, " "),
           PORTS: joined(args.ports, " "),

@@ -4,6 +4,7 @@ import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { ownerOf } from "../internal/util/identity.ts";
 import { namespaceNameProblem } from "../internal/util/kernelNames.ts";
 
@@ -50,9 +51,9 @@ export class NetworkNamespace extends pulumi.ComponentResource {
         script: new URL("scripts/namespace.sh", import.meta.url),
         variables: {
           NAME: namespace,
-          OWNER: args.owner ?? ownerOf(ownIdentity()),
+          ...OwnerRecord.write({ owner: args.owner ?? ownerOf(ownIdentity()) }),
         },
-        identity: ["NAME", "OWNER"],
+        identity: ["NAME", ...OwnerRecord.variables("owner")],
       },
       childOptions(opts, { parent: this }),
     );

@@ -3,6 +3,7 @@ import { type Host, HostScript } from "../host/HostScript.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { cableProblem, networkOf, withoutPrefix } from "../internal/util/cidr.ts";
 import { ownerOf } from "../internal/util/identity.ts";
 import { interfaceNameProblem } from "../internal/util/kernelNames.ts";
@@ -92,7 +93,7 @@ export class VethPair extends pulumi.ComponentResource {
           B_ADDRESS: addresses[1],
           NETWORK: addresses[0].apply(networkOf),
           MTU: mtu.apply(String),
-          OWNER: ownerOf(ownIdentity()),
+          ...OwnerRecord.write({ owner: ownerOf(ownIdentity()) }),
         },
         identity: ["A_NAMESPACE", "A_NAME", "B_NAMESPACE", "B_NAME"],
       },

@@ -11,6 +11,7 @@ import { gated, gatedExceptInPreview } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { isAddress } from "../internal/util/cidr.ts";
 import { socketProblem } from "../internal/util/dockerNames.ts";
 import { ownerOf } from "../internal/util/identity.ts";
@@ -158,7 +159,9 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
             warnOfTcpSockets(this, name, sockets);
             return sockets.join(" ");
           }),
-          OWNER: pulumi.output(args.owner).apply((owner) => owner || ownerOf(ownIdentity())),
+          ...OwnerRecord.write({
+            owner: pulumi.output(args.owner).apply((owner) => owner || ownerOf(ownIdentity())),
+          }),
           LAUNCH,
           STARTED,
         },

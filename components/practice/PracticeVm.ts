@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { HostScript, type SshHost } from "../host/HostScript.ts";
 import { SshKey } from "../host/SshKey.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { nodeHosts } from "./node/nodeHosts.ts";
 import type { Acceleration } from "./VmDisk.ts";
 import { EMULATED_SLOWNESS, READY_MARGIN_SEC, VM_DEFAULTS } from "./vm/defaults.ts";
@@ -106,7 +107,7 @@ export class PracticeVm extends pulumi.ComponentResource {
         script: new URL("vm/vm.sh", import.meta.url),
         variables: {
           NAME: args.vmName,
-          OWNER: args.owner,
+          ...OwnerRecord.write({ owner: args.owner }),
           DISK: args.disk,
           DISK_MIB: String(diskMiB),
           MEMORY_MIB: String(memoryMiB),
@@ -134,7 +135,7 @@ export class PracticeVm extends pulumi.ComponentResource {
         script: new URL("vm/ready.sh", import.meta.url),
         variables: {
           NAME: args.vmName,
-          OWNER: args.owner,
+          ...OwnerRecord.write({ owner: args.owner }),
           ID: machine.command.id,
           ACCELERATION: args.acceleration,
           ADDRESS: args.address,

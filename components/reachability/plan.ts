@@ -4,6 +4,7 @@ import { sshDestinationsOf } from "../host/engine/engineShell.ts";
 import { reportDrift, reportUnknown } from "../internal/pulumi/probing.ts";
 import { connection, refusal } from "../internal/pulumi/sdk.ts";
 import { LOCAL_PREAMBLE } from "../internal/shell/scriptText.ts";
+import { hasText } from "../internal/state/scriptRun.ts";
 import { digest } from "../internal/util/digest.ts";
 import { quote } from "../internal/util/quote.ts";
 import { connectCommand, inNetworkOf, ProbeFailure } from "./connect.ts";
@@ -76,10 +77,10 @@ export async function planProbe(
   const script = scriptOf(asked, inputs);
   const explain = explainCommandOn(sshDestinationsOf([engine.shell]));
   const expected = { asked, expect: inputs.expect, explain };
-  const hasPassed = last?.stdin === script && failureOf(expected, last.stdout ?? "") === undefined;
+  const hasProbed = hasText(last, script);
+  const hasPassed = hasProbed && failureOf(expected, last?.output ?? "") === undefined;
   if (hasPassed) return { action: "keep" };
-  if (last?.stdin === script)
-    await reportDrift("the last probe has failed, so the probe runs again", component);
+  if (hasProbed) await reportDrift("the last probe has failed, so the probe runs again", component);
   return { action: "probe", shell: engine.shell, script, last, ...expected };
 }
 

@@ -3,27 +3,29 @@ import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../internal/pulumi/commandProvider.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../internal/pulumi/onDemand.ts";
-import { type RecordedResource, recordedChild } from "../internal/pulumi/recorded.ts";
 import { possibleUrns, unknown } from "../internal/pulumi/sdk.ts";
 import type { EngineShell } from "../internal/shell/providerShell.ts";
+import { lastRunOfChild } from "../internal/state/fromSdk.ts";
+import type { ProbeRecord } from "../internal/state/records/probe.ts";
+import { probeRecordOf } from "../internal/state/records/probe.ts";
 
 // A probe step is a command resource that only sends packets, and prints what has become of them.
 // The program judges that output.
 
-export type LastProbe = RecordedResource<{ create: string; stdin: string; stdout: string }>;
-
 /** Looks up the step `COMPONENT<infix>-probe` in the Pulumi state. */
-export const lastProbeOf = async (
+export async function lastProbeOf(
   component: pulumi.Resource,
   infix = "",
-): Promise<LastProbe | undefined> =>
-  recordedChild(await possibleUrns(component), "command:local:Command", `${infix}-probe`);
+): Promise<ProbeRecord | undefined> {
+  const step = await lastRunOfChild(await possibleUrns(component), `${infix}-probe`);
+  return step && probeRecordOf(step);
+}
 
 export interface ProbeRun {
   readonly action: "probe";
   readonly shell: Pick<EngineShell, "interpreter" | "environment" | "isSecret">;
   readonly script: pulumi.Input<string>;
-  readonly last: LastProbe | undefined;
+  readonly last: ProbeRecord | undefined;
 }
 
 export type NoProbeRun =

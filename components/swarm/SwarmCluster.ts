@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Variables } from "../host/access/lastRun.ts";
 import { refuseDeadSwarmLeavers } from "../host/access/leavers.ts";
 import { peerVariables } from "../host/docker/peers.ts";
 import { PortGuard } from "../host/guard/PortGuard.ts";
@@ -12,6 +13,12 @@ import { logWarning } from "../internal/pulumi/log.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
+import {
+  SwarmNodeRecord,
+  SwarmRoleRecord,
+  SwarmRolesRecord,
+} from "../internal/state/records/swarm.ts";
 import { ownerOf } from "../internal/util/identity.ts";
 import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import { PORTS } from "../internal/util/ports.ts";
@@ -19,14 +26,15 @@ import { checkAddresses, hasPlainAddresses } from "./cluster/checkAddresses.ts";
 import { checkJoin } from "./cluster/checkJoin.ts";
 import { declaredNodes } from "./cluster/declaredNodes.ts";
 import { refuseGuardedHandover } from "./cluster/handover.ts";
-import { leaversVariable } from "./cluster/leavers.ts";
+import { leaverIdsOf } from "./cluster/leavers.ts";
 import { declareRejoin } from "./cluster/rejoin.ts";
 import { findRemovedNodes } from "./cluster/removedNodes.ts";
 import { refuseManagersReplacedNewFirst } from "./cluster/replacementOrder.ts";
 import {
+  addressPairOf,
   dataPortProblem,
+  listedNodeOf,
   managersWarning,
-  nodeLine,
   poolsProblem,
   type SwarmNode,
   type SwarmPlace,
@@ -173,9 +181,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ({ pools, poolPrefix }) => poolsProblem(pools, poolPrefix),
     );
     const shape = {
-      DATA_PORT: port.apply(String),
-      POOLS: pools.apply((known) => known.pools.join(" ")),
-      POOL_PREFIX: pools.apply((known) => String(known.poolPrefix)),
+      dataPort: port,
+      pools: pools.apply((known) => known.pools),
+      poolPrefix: pools.apply((known) => known.poolPrefix),
     };
     const members = gated(declaredMembers, accepted);
     // Every node waits for all guards, because the other nodes must admit a node before it joins.
@@ -194,45 +202,44 @@ export class SwarmCluster extends pulumi.ComponentResource {
         ),
     );
     const afterGuards = childOptions(opts, { parent: this, dependsOn: guards });
-    const memberVariables = (member: SwarmNode) => ({
-      ADDRESS: member.address,
-      DATA_ADDRESS: member.dataAddress ?? member.address,
-      OWNER: args.owner ?? "",
+    const sharedVariables = {
+      ...OwnerRecord.write({ owner: args.owner ?? "" }),
       PEERS: addresses.apply((known) => peerVariables(known).PEERS),
-    });
+    };
     const rejoined = accepted.then(async () => {
       const step = await declareRejoin({
         cluster: this,
         name,
         nodes,
         first,
-        variables: memberVariables(first),
+        variables: sharedVariables,
         clusterOptions: opts,
         stepOptions: afterGuards,
       });
       return [step?.done];
     });
-    const node = (
-      member: SwarmNode,
-      variables: Record<string, pulumi.Input<string>>,
-      expected: string,
-    ) =>
+    const node = (member: SwarmNode, variables: Variables, expected: string) =>
       new HostScript(
         `${name}-${member.nodeName}`,
         {
           host: member.host,
           script: new URL("cluster/node.sh", import.meta.url),
           variables: {
-            ...memberVariables(member),
+            ...sharedVariables,
             STACK: ownerOf(ownIdentity()),
             REATTACH,
-            ...shape,
             ...variables,
           },
-          identity: Object.keys(shape),
+          identity: SwarmNodeRecord.variables("dataPort", "pools", "poolPrefix"),
           livesOn: [],
           spansHosts: member === first,
-          determinedBy: ["JOIN", "CLUSTER", "ADDRESS", "DATA_ADDRESS", "REMOVED"],
+          determinedBy: SwarmNodeRecord.variables(
+            "join",
+            "clusterId",
+            "address",
+            "dataAddress",
+            "removedId",
+          ),
           expected,
           secretOutput: member === first,
           ...(member === first && { hasExisted: hasSurvivingManager(this, name, otherManagers) }),
@@ -244,6 +251,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       // The script variable NODES lists all swarm nodes, so that adding a node reruns the first
       // manager's script, which prints the current join token.
       {
+        ...SwarmNodeRecord.write({ ...shape, ...addressPairOf(first) }),
         OTHERS: gated(addressList(otherManagers.filter(isAlive)), rejoined),
         NODES: addressList(nodes),
       },
@@ -254,8 +262,14 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const joinVariables = (member: SwarmNode) => {
       const join = { node: member, manager: first, clusterId: cluster, dataPort: port };
       const token = gated(printed("token"), checkJoin(this, name, join));
-      const REMOVED = removedIds.then((ids) => ids.get(member.nodeName) ?? "");
-      return { JOIN: first.address, CLUSTER: cluster, TOKEN: pulumi.secret(token), REMOVED };
+      const record = SwarmNodeRecord.write({
+        ...shape,
+        ...addressPairOf(member),
+        join: first.address,
+        clusterId: cluster,
+        removedId: removedIds.then((ids) => ids.get(member.nodeName) ?? ""),
+      });
+      return { ...record, TOKEN: pulumi.secret(token) };
     };
     const ids = nodes.map((member) =>
       member === first
@@ -264,21 +278,22 @@ export class SwarmCluster extends pulumi.ComponentResource {
             wordAfter(text, "node"),
           ),
     );
+    const listedNodes = pulumi
+      .all(ids)
+      .apply((all) =>
+        nodes.flatMap((each, index) => (isAlive(each) ? listedNodeOf(all[index] ?? "", each) : [])),
+      );
     const roles = new HostScript(
       `${name}-roles`,
       {
         host: first.host,
         script: new URL("cluster/roles.sh", import.meta.url),
         variables: {
-          CLUSTER: cluster,
-          NODES: pulumi
-            .all(ids)
-            .apply((all) =>
-              nodes
-                .flatMap((each, index) => (isAlive(each) ? nodeLine(all[index] ?? "", each) : []))
-                .join("\n"),
-            ),
-          LEAVERS: leaversVariable(this, name, nodes, first),
+          ...SwarmRolesRecord.write({
+            clusterId: cluster,
+            nodes: listedNodes,
+            leaverIds: leaverIdsOf(this, name, nodes, first),
+          }),
           WITHIN: String(readyTimeoutSec),
         },
         expected: "[0-9]+ managers, [0-9]+ nodes",
@@ -296,7 +311,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
               host,
               script: new URL("cluster/demoted.sh", import.meta.url),
               variables: {
-                ROLE: role,
+                ...SwarmRoleRecord.write({ role }),
                 REPAIRS: roles.repairs.then(String),
                 WITHIN: String(readyTimeoutSec),
               },
@@ -320,10 +335,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
 
 const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);
 
-const addressesOf = ({ address, dataAddress = address }: SwarmNode): pulumi.Input<string>[] => [
-  address,
-  dataAddress,
-];
+const addressesOf = (node: SwarmNode): pulumi.Input<string>[] => Object.values(addressPairOf(node));
 
 const addressList = (nodes: readonly SwarmNode[]): pulumi.Output<string> =>
   pulumi.all(nodes.map(({ address }) => address)).apply((known) => known.join(" "));

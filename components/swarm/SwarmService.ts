@@ -4,6 +4,7 @@ import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated, withoutDependencies } from "../internal/pulumi/gated.ts";
 import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { OwnerRecord } from "../internal/state/records/script.ts";
 import { ownerOf, stackLabels } from "../internal/util/identity.ts";
 import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./service/args.ts";
@@ -80,7 +81,7 @@ export class SwarmService extends pulumi.ComponentResource {
           NAME: args.serviceName,
           SPEC: parts.apply(({ spec }) => spec),
           FILES: parts.apply(({ files }) => files),
-          OWNER: ownerOf(own),
+          ...OwnerRecord.write({ owner: ownerOf(own) }),
           CLUSTER: clusterId,
           WITHIN: String(healthTimeoutSec),
           STAY: staySec(args),

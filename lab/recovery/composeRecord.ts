@@ -1,10 +1,12 @@
 import { type ProjectRecord, parseRecord } from "../../components/compose/plan/record.ts";
-import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
-import { DOCKER_PROVIDER } from "../../components/host/machines/recorded.ts";
+import { inPlain } from "../../components/internal/state/fromExport.ts";
+import { ComposeRecord } from "../../components/internal/state/records/container.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { DOCKER_PROVIDER, isStepOf } from "../../components/internal/state/resource.ts";
+import { asSecret, hasSecret, revealed } from "../../components/internal/state/secrets.ts";
 import { MACHINE_LABEL, parseMachineId } from "../../components/internal/util/identity.ts";
-import { nameIn, typeIn } from "../../components/internal/util/urn.ts";
-import { asSecret, hasSecret, revealed } from "./secrets.ts";
-import { labelsOf, type StateResource } from "./state.ts";
+import { nameIn } from "../../components/internal/util/urn.ts";
+import { labelsOf } from "./state.ts";
 
 /** The machine id of a project's site; undefined for a project without `hosts`. */
 type Site = string | undefined;
@@ -14,16 +16,14 @@ type Site = string | undefined;
  * the record. The rest of the record goes on guarding the data on the other hosts.
  */
 export function withoutLostServices(
-  resource: StateResource,
-  resources: readonly StateResource[],
-  forgotten: readonly StateResource[],
-): StateResource {
-  const { urn, parent: project = "", inputs, outputs } = resource;
-  if (typeIn(project) !== PROJECT_TYPE || nameIn(urn) !== `${nameIn(project)}-record`)
-    return resource;
-  const former = revealed(inputs?.environment) as Record<string, string> | undefined;
-  if (!former?.RECORD) return resource;
-  const record = parseRecord(former.RECORD);
+  resource: StoredResource,
+  resources: readonly StoredResource[],
+  forgotten: readonly StoredResource[],
+): StoredResource {
+  const { parent: project = "", inputs, outputs } = resource;
+  const former = isStepOf("ComposeProject", resource) && ComposeRecord.read(inPlain(resource));
+  if (!former || former.plan === "") return resource;
+  const record = parseRecord(former.plan);
   const lost = lostSites(project, record, resources, forgotten);
   if (lost.length === 0) return resource;
 
@@ -34,13 +34,15 @@ export function withoutLostServices(
   const lostNotices = lost.map((site) =>
     site === undefined ? "kept:" : `kept on ${parseMachineId(site).host}:`,
   );
-  const notices = former.KEPT?.split("\n").filter(
-    (line) => !lostNotices.some((start) => line.startsWith(start)),
-  );
+  const notices = former.keptData
+    ?.split("\n")
+    .filter((line) => !lostNotices.some((start) => line.startsWith(start)));
   const variables = {
-    ...former,
-    RECORD: JSON.stringify({ ...record, services: Object.fromEntries(services), sites }),
-    KEPT: notices?.join("\n"),
+    ...(revealed(inputs?.environment) as object),
+    ...ComposeRecord.format({
+      plan: JSON.stringify({ ...record, services: Object.fromEntries(services), sites }),
+      keptData: notices?.join("\n"),
+    }),
   };
   const environment = hasSecret(inputs?.environment) ? asSecret(variables) : variables;
   return { ...resource, inputs: { ...inputs, environment }, outputs: { ...outputs, environment } };
@@ -49,12 +51,12 @@ export function withoutLostServices(
 function lostSites(
   project: string,
   record: ProjectRecord,
-  resources: readonly StateResource[],
-  forgotten: readonly StateResource[],
+  resources: readonly StoredResource[],
+  forgotten: readonly StoredResource[],
 ): Site[] {
   const components = resources.filter(({ parent }) => parent === project).map(({ urn }) => urn);
   const own = resources.filter(({ parent = "" }) => components.includes(parent));
-  const belongsTo = (site: Site, each: StateResource): boolean => {
+  const belongsTo = (site: Site, each: StoredResource): boolean => {
     if (site === undefined) return each.type.startsWith("docker:");
     if (each.type !== DOCKER_PROVIDER) return labelsOf(each)[MACHINE_LABEL] === site;
     return nameIn(each.urn) === `${nameIn(project)}-${parseMachineId(site).host}`;
@@ -64,7 +66,7 @@ function lostSites(
     const onSite = own.filter((each) => belongsTo(site, each));
     // A refused update may have registered the provider of the next machine, under the same name.
     const objects = onSite.filter(({ type }) => type !== DOCKER_PROVIDER);
-    const isForgotten = (each: StateResource): boolean => forgotten.includes(each);
+    const isForgotten = (each: StoredResource): boolean => forgotten.includes(each);
     return onSite.some(isForgotten) && objects.every(isForgotten);
   });
 }

@@ -7,6 +7,7 @@ import {
   type ScriptShell,
 } from "../../components/internal/shell/hostShell.ts";
 import { providerShell, type Settings } from "../../components/internal/shell/providerShell.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import type { Finding } from "../../components/internal/util/finding.ts";
 import type {
   InspectedContainer,
@@ -17,7 +18,6 @@ import { errorTail } from "../../components/internal/util/run.ts";
 import { LabError } from "../hosts/errors.ts";
 import { logIn, parseDestination } from "../hosts/ownSsh.ts";
 import { removeContainer, STOP_MS } from "./removeContainer.ts";
-import type { StateResource } from "./state.ts";
 import { step } from "./step.ts";
 
 export interface EngineAccess {
@@ -35,8 +35,8 @@ const through = (name: string, shell: HostShell): EngineAccess => ({
 
 /** Reaches the engine of a Docker provider. `provider` and `state` are in plain text. */
 export function engineOfProvider(
-  provider: StateResource,
-  state: readonly StateResource[],
+  provider: StoredResource,
+  state: readonly StoredResource[],
 ): EngineAccess {
   const machine = machineOf(provider);
   if (!machine)

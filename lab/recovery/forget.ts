@@ -1,13 +1,15 @@
-import { membersListedBy } from "../../components/host/machines/clusters.ts";
 import {
   endpointOf,
   isSameMachine,
   type Machine,
   machineOf,
 } from "../../components/host/machines/recorded.ts";
+import { inPlain } from "../../components/internal/state/fromExport.ts";
+import { EtcdQuorumRecord } from "../../components/internal/state/records/etcd.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { nameIn, typeIn } from "../../components/internal/util/urn.ts";
 import { withoutLostServices } from "./composeRecord.ts";
-import { inPlain, referenceTo, type StateResource, without } from "./state.ts";
+import { referenceTo, without } from "./state.ts";
 
 const LOCAL_COMMAND = "command:local:Command";
 
@@ -20,9 +22,9 @@ const LOCAL_STEPS: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns the resources that were on the lost machines. Their dependents elsewhere still exist. */
 export function resourcesToForget(
-  resources: readonly StateResource[],
+  resources: readonly StoredResource[],
   lost: readonly Machine[],
-): StateResource[] {
+): StoredResource[] {
   const machines = new Map(resources.map((each) => [each, machineOf(inPlain(each))]));
   const isLost = (machine: Machine): boolean => {
     if (machine.hostKey !== "") return lost.some((each) => isSameMachine(each, machine));
@@ -58,19 +60,19 @@ export function resourcesToForget(
  * Without the record of a quorum, a member on the new machine would found an empty cluster. Pulumi
  * dials no host to delete that record.
  */
-const provesEtcdCluster = (resource: StateResource): boolean =>
-  membersListedBy(inPlain(resource)).length > 0;
+const provesEtcdCluster = (resource: StoredResource): boolean =>
+  Boolean(EtcdQuorumRecord.read(inPlain(resource))?.members.length);
 
-function isLocalStep({ urn, type, parent = "" }: StateResource): boolean {
+function isLocalStep({ urn, type, parent = "" }: StoredResource): boolean {
   const names = (LOCAL_STEPS[typeIn(parent)] ?? []).map((suffix) => `${nameIn(parent)}-${suffix}`);
   return type === LOCAL_COMMAND && names.includes(nameIn(urn));
 }
 
 /** Returns a state's resources as if the stack had never put anything on the lost machines. */
 export function forgetMachines(
-  resources: readonly StateResource[],
+  resources: readonly StoredResource[],
   lost: readonly Machine[],
-): StateResource[] {
+): StoredResource[] {
   const forgotten = resourcesToForget(resources, lost);
   return without(resources, forgotten).map((each) =>
     withoutLostServices(each, resources, forgotten),

@@ -1,24 +1,28 @@
 import { mayHoldData } from "../../components/compose/plan/stores.ts";
 import type { Mounts } from "../../components/container/args/mounts.ts";
-import { etcdMemberOf, membersListedBy } from "../../components/host/machines/clusters.ts";
-import { variablesOf } from "../../components/host/machines/recorded.ts";
+import {
+  EtcdMemberRecord,
+  EtcdQuorumRecord,
+  EtcdRosterRecord,
+} from "../../components/internal/state/records/etcd.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import type { Finding } from "../../components/internal/util/finding.ts";
 import { abridged, counted } from "../../components/internal/util/lists.ts";
 import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 import { LabError } from "../hosts/errors.ts";
 import type { LostHost } from "./lostHosts.ts";
-import { CONTAINER, type StateResource } from "./state.ts";
+import { CONTAINER } from "./state.ts";
 import { stepFor } from "./step.ts";
 
 // Says what the loss of a machine means. All resources here are in plain text.
 
 /** Names the volumes and the writable folders of forgotten resources. */
-export function lostData(forgotten: readonly StateResource[]): string[] {
+export function lostData(forgotten: readonly StoredResource[]): string[] {
   return [...new Set(forgotten.flatMap(dataOf))];
 }
 
-function dataOf({ type, inputs, outputs }: StateResource): string[] {
+function dataOf({ type, inputs, outputs }: StoredResource): string[] {
   if (type === "docker:index/volume:Volume") return [`the volume ${outputs?.name}`];
   if (type !== CONTAINER) return [];
   const { volumes, mounts } = inputs as Mounts;
@@ -36,13 +40,12 @@ function dataOf({ type, inputs, outputs }: StateResource): string[] {
 }
 
 /** Returns what the user must do before `up`, for each etcd cluster that has lost its quorum. */
-export function etcdAdvice(kept: readonly StateResource[]): string[] {
-  const members = kept.flatMap((each) => etcdMemberOf(each) ?? []);
+export function etcdAdvice(kept: readonly StoredResource[]): string[] {
+  const members = EtcdMemberRecord.readAll(kept);
   return kept.flatMap((quorum) => {
-    const listed = membersListedBy(quorum);
-    const { TOKEN } = variablesOf(quorum);
+    const { members: listed = [], token } = EtcdQuorumRecord.read(quorum) ?? {};
     const survivors = listed.filter((name) =>
-      members.some((each) => each.name === name && each.token === TOKEN),
+      members.some((each) => each.memberName === name && each.token === token),
     );
     if (listed.length === 0 || 2 * survivors.length > listed.length) return [];
     const cluster = `EtcdCluster "${nameIn(quorum.parent ?? "")}"`;
@@ -50,17 +53,15 @@ export function etcdAdvice(kept: readonly StateResource[]): string[] {
     if (survivor === undefined)
       return `${cluster} has lost all members, and with them its keys. pulumi up will fail, and say how to start anew`;
     const advice = `${cluster} has lost its quorum. To keep its keys, give it continueFrom: "${survivor}" for one pulumi up`;
-    const wasAsked = kept.some(
-      ({ parent, outputs }) =>
-        parent === quorum.parent && String(outputs?.stdout).includes(`\nasked ${survivor}\n`),
-    );
+    const rosters = EtcdRosterRecord.readAll(kept.filter(({ parent }) => parent === quorum.parent));
+    const wasAsked = rosters.some(({ text }) => text.split("\n").includes(`asked ${survivor}`));
     return wasAsked
       ? `${advice}. That argument is left from an earlier loss, so first run an up without it, which will fail`
       : advice;
   });
 }
 
-export function dataAdvice(forgotten: readonly StateResource[]): string[] {
+export function dataAdvice(forgotten: readonly StoredResource[]): string[] {
   if (lostData(forgotten).length === 0) return [];
   return [
     "pulumi up starts the lost volumes and folders empty. Keep visitors out until you have restored a backup",
@@ -68,7 +69,7 @@ export function dataAdvice(forgotten: readonly StateResource[]): string[] {
 }
 
 /** Pulumi's own `state delete` refuses a protected resource too. */
-export function refuseProtected(stack: string, forgotten: readonly StateResource[]): void {
+export function refuseProtected(stack: string, forgotten: readonly StoredResource[]): void {
   const guarded = forgotten.filter(({ protect }) => protect).map(({ urn }) => urn);
   if (guarded.length === 0) return;
   const command = ["pulumi", "state", "unprotect", "--yes", "--stack", stack, ...new Set(guarded)];
@@ -80,7 +81,7 @@ export function refuseProtected(stack: string, forgotten: readonly StateResource
 
 export function lossSteps(
   lost: readonly LostHost[],
-  forgotten: readonly StateResource[],
+  forgotten: readonly StoredResource[],
   repair: Finding["repair"],
 ): Finding[] {
   const data = lostData(forgotten);

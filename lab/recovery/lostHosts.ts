@@ -1,8 +1,8 @@
 import { type AskMachine, knock } from "../../components/host/machines/knock.ts";
 import { isSameMachine, type Machine } from "../../components/host/machines/recorded.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { LabError } from "../hosts/errors.ts";
 import { machinesIn, missingMachines } from "./missingMachines.ts";
-import type { StateResource } from "./state.ts";
 import { judgeLoss, type LossVerdict } from "./witness.ts";
 
 export interface LostHost {
@@ -15,7 +15,7 @@ export interface LostHost {
 /** Judges the hosts that the user has declared lost, and throws if a host is alive. */
 export async function lostHosts(
   hosts: readonly string[],
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
   ask: AskMachine,
   knockAt = knock,
 ): Promise<LostHost[]> {

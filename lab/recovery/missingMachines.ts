@@ -1,4 +1,3 @@
-import { etcdMemberOf } from "../../components/host/machines/clusters.ts";
 import { isAway, knock, type Response, usesSudo } from "../../components/host/machines/knock.ts";
 import {
   endpointOf,
@@ -8,14 +7,16 @@ import {
   nameOfMachine,
   resourcesOn,
 } from "../../components/host/machines/recorded.ts";
-import { isSuperseded } from "../../components/host/machines/serials.ts";
+import { EtcdMemberRecord } from "../../components/internal/state/records/etcd.ts";
+import { isSuperseded } from "../../components/internal/state/records/vm.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { MACHINE_LABEL, parseMachineId } from "../../components/internal/util/identity.ts";
 import { LabError } from "../hosts/errors.ts";
 import { recordedNodeOf } from "./recordedSwarms.ts";
-import { labelsOf, referenceTo, type StateResource } from "./state.ts";
+import { labelsOf, referenceTo } from "./state.ts";
 
 /** Returns each machine with a pinned key once. `state` is in plain text. */
-export function machinesIn(state: readonly StateResource[]): Machine[] {
+export function machinesIn(state: readonly StoredResource[]): Machine[] {
   // A provider may name a key file of another workstation, while a script's login has the key.
   const hasLogin = ({ access }: Machine) => "login" in access;
   const loginsFirst = (a: Machine, b: Machine) => Number(hasLogin(b)) - Number(hasLogin(a));
@@ -28,7 +29,7 @@ export function machinesIn(state: readonly StateResource[]): Machine[] {
 }
 
 /** Returns the words by which a user may know a machine. */
-function namesOf(machine: Machine, state: readonly StateResource[]): (string | undefined)[] {
+function namesOf(machine: Machine, state: readonly StoredResource[]): (string | undefined)[] {
   const own = resourcesOn(machine, state);
   const providers = own.map(referenceTo);
   const sites = state
@@ -41,7 +42,7 @@ function namesOf(machine: Machine, state: readonly StateResource[]): (string | u
     ...own.flatMap((each) => [
       machineOf(each)?.name,
       machineOf(each)?.identity,
-      etcdMemberOf(each)?.name,
+      EtcdMemberRecord.read(each)?.memberName,
       recordedNodeOf(each)?.nodeName,
     ]),
   ];
@@ -60,7 +61,7 @@ export interface MissingMachine extends Machine {
  */
 export async function missingMachines(
   host: string,
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
   ask = knock,
 ): Promise<MissingMachine[]> {
   const all = machinesIn(state);

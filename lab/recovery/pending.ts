@@ -1,3 +1,6 @@
+import type { PendingOperation } from "../../components/internal/state/fromExport.ts";
+import { inPlain } from "../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { type Finding, warning } from "../../components/internal/util/finding.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 import { LabError } from "../hosts/errors.ts";
@@ -9,16 +12,7 @@ import {
   removalSteps,
 } from "./engines.ts";
 import { describeRecording, type PendingScripts } from "./pendingScripts.ts";
-import {
-  CONTAINER,
-  inPlain,
-  labelsOf,
-  NETWORK,
-  type PendingOperation,
-  referenceTo,
-  type StateResource,
-  without,
-} from "./state.ts";
+import { CONTAINER, labelsOf, NETWORK, referenceTo, without } from "./state.ts";
 import { stepFor } from "./step.ts";
 
 /** How far the pending operations on one engine have got. */
@@ -33,7 +27,7 @@ export interface Progress {
 
 export function progressOf(
   operations: readonly PendingOperation[],
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
   objects: EngineObjects,
 ): Progress {
   const pending = (verb: string) =>
@@ -72,7 +66,7 @@ export function progressOf(
 /** Asks the engines what a killed run has left. pendingScripts.ts does the same for scripts. */
 export async function surveyPending(
   operations: readonly PendingOperation[],
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
 ): Promise<{ readonly steps: Finding[]; readonly deletedIds: string[] }> {
   const ofDocker = operations.filter(({ resource }) =>
     [CONTAINER, NETWORK].includes(resource.type),
@@ -97,8 +91,8 @@ export async function surveyPending(
 /** Asks the engines once more, because a killed run's provider may have gone on after the plan. */
 export async function withoutDeleted(
   operations: readonly PendingOperation[],
-  resources: readonly StateResource[],
-): Promise<StateResource[]> {
+  resources: readonly StoredResource[],
+): Promise<StoredResource[]> {
   const { steps, deletedIds } = await surveyPending(operations, resources.map(inPlain));
   if (steps.some(({ repair }) => repair))
     throw new LabError(

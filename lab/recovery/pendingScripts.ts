@@ -1,57 +1,44 @@
 import { randomBytes } from "node:crypto";
-import {
-  isSameMachine,
-  type Machine,
-  machineOf,
-  variablesOf,
-} from "../../components/host/machines/recorded.ts";
-import {
-  keepsReceipt,
-  runRecordedVerb,
-  unrecordedOutputOf,
-} from "../../components/host/script/receipt.ts";
+import { isSameMachine, type Machine, machineOf } from "../../components/host/machines/recorded.ts";
+import { runRecordedVerb, unrecordedOutputOf } from "../../components/host/script/receipt.ts";
+import type { PendingOperation } from "../../components/internal/state/fromExport.ts";
+import { inPlain } from "../../components/internal/state/fromExport.ts";
+import { ReceiptRecord } from "../../components/internal/state/records/script.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { markedForRerun } from "../../components/internal/state/scriptRun.ts";
+import { asSecret, hasSecret } from "../../components/internal/state/secrets.ts";
 import type { Finding } from "../../components/internal/util/finding.ts";
 import { errorTail } from "../../components/internal/util/run.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 import { LabError } from "../hosts/errors.ts";
-import { asSecret, hasSecret, revealed } from "./secrets.ts";
-import {
-  inPlain,
-  keepingEdges,
-  type PendingOperation,
-  referenceTo,
-  type StateResource,
-} from "./state.ts";
+import { keepingEdges, referenceTo } from "./state.ts";
 import { stepFor } from "./step.ts";
 
 // A script goes on when its run is interrupted. This file makes the state agree with the hosts.
 
-/** A comment that makes a recorded script differ from the program's, so that `up` runs the script. */
-const RERUN_MARK = "# interrupted\n";
-
 export interface PendingScripts {
   /** The creations that the state can take in, if they have finished. */
-  readonly toRecord: readonly StateResource[];
+  readonly toRecord: readonly StoredResource[];
   /** The creations whose component or provider a later update or a destroy has deleted. */
-  readonly toRemove: readonly StateResource[];
+  readonly toRemove: readonly StoredResource[];
   /** The scripts whose update or deletion may have happened. */
-  readonly toRerun: readonly StateResource[];
+  readonly toRerun: readonly StoredResource[];
 }
 
 export function sortPendingScripts(
   operations: readonly PendingOperation[],
-  resources: readonly StateResource[],
+  resources: readonly StoredResource[],
   lost: readonly Machine[],
 ): PendingScripts {
-  const scripts = (...types: readonly string[]): StateResource[] =>
+  const scripts = (...types: readonly string[]): StoredResource[] =>
     operations
-      .filter(({ type, resource }) => types.includes(type) && keepsReceipt(inPlain(resource)))
+      .filter(({ type, resource }) => types.includes(type) && receiptOf(resource))
       .map(({ resource }) => resource);
   const creations = scripts("creating").filter((each) => mayBeUnrecorded(each, resources, lost));
-  const hasPlace = ({ parent, provider }: StateResource): boolean =>
+  const hasPlace = ({ parent, provider }: StoredResource): boolean =>
     resources.some(({ urn }) => urn === parent) &&
     resources.some((each) => referenceTo(each) === provider);
-  const isKnown = (script: StateResource): boolean =>
+  const isKnown = (script: StoredResource): boolean =>
     resources.some((each) => isSameObject(each, script));
   return {
     toRecord: creations.filter(hasPlace),
@@ -62,8 +49,8 @@ export function sortPendingScripts(
 
 /** Pulumi keeps a pending creation even after a later update has created the resource. */
 function mayBeUnrecorded(
-  script: StateResource,
-  resources: readonly StateResource[],
+  script: StoredResource,
+  resources: readonly StoredResource[],
   lost: readonly Machine[],
 ): boolean {
   const machine = machineOf(inPlain(script));
@@ -76,21 +63,20 @@ function mayBeUnrecorded(
 }
 
 /** A resource with `pendingReplacement` has been deleted already. */
-function isSameObject(recorded: StateResource, script: StateResource): boolean {
+function isSameObject(recorded: StoredResource, script: StoredResource): boolean {
   if (recorded.type !== script.type || recorded.pendingReplacement) return false;
-  const [one, other] = [inPlain(recorded), inPlain(script)];
-  if (variablesOf(one).dockernet_object !== variablesOf(other).dockernet_object) return false;
-  const [here, there] = [machineOf(one), machineOf(other)];
+  if (receiptOf(recorded)?.object !== receiptOf(script)?.object) return false;
+  const here = machineOf(inPlain(recorded));
+  const there = machineOf(inPlain(script));
   return !here || !there || (isSameMachine(here, there) && here.vmSerial === there.vmSerial);
 }
 
-const runOf = (script: StateResource): string | undefined =>
-  variablesOf(inPlain(script)).dockernet_run;
+const receiptOf = (script: StoredResource) => ReceiptRecord.read(inPlain(script));
 
-const isSameRun = (recorded: StateResource, script: StateResource): boolean =>
-  isSameObject(recorded, script) && runOf(recorded) === runOf(script);
+const isSameRun = (recorded: StoredResource, script: StoredResource): boolean =>
+  isSameObject(recorded, script) && receiptOf(recorded)?.run === receiptOf(script)?.run;
 
-const namesOf = (scripts: readonly StateResource[]): string =>
+const namesOf = (scripts: readonly StoredResource[]): string =>
   scripts.map(({ urn }) => nameIn(urn)).join(", ");
 
 /** Says what {@link withPendingScripts} does besides dropping the pending operations. */
@@ -127,7 +113,7 @@ const refuseUnasked: OnFailure = (name, reason) => {
 };
 
 async function outputOnHost(
-  script: StateResource,
+  script: StoredResource,
   onFailure: OnFailure = refuseUnasked,
 ): Promise<string | undefined> {
   const name = nameIn(script.urn);
@@ -144,9 +130,9 @@ async function outputOnHost(
 /** Asks the hosts, and returns the resources as if Pulumi had seen the scripts end. */
 export async function withPendingScripts(
   { toRecord, toRerun }: PendingScripts,
-  resources: readonly StateResource[],
+  resources: readonly StoredResource[],
   onFailure?: OnFailure,
-): Promise<StateResource[]> {
+): Promise<StoredResource[]> {
   let all = withRerunMarks(resources, toRerun);
   for (const script of toRecord) {
     // Several interrupted runs may have left the same creation pending.
@@ -158,26 +144,20 @@ export async function withPendingScripts(
 }
 
 export function withRerunMarks(
-  resources: readonly StateResource[],
-  scripts: readonly StateResource[],
-): StateResource[] {
-  const marked = (values: StateResource["inputs"]): StateResource["inputs"] => {
-    const stdin = `${String(revealed(values?.stdin)).trimEnd()}\n${RERUN_MARK}`;
-    return { ...values, stdin: hasSecret(values?.stdin) ? asSecret(stdin) : stdin };
-  };
+  resources: readonly StoredResource[],
+  scripts: readonly StoredResource[],
+): StoredResource[] {
   return resources.map((each) =>
-    scripts.some(({ urn }) => urn === each.urn) && each.outputs?.stdin !== undefined
-      ? { ...each, inputs: marked(each.inputs), outputs: marked(each.outputs) }
-      : each,
+    scripts.some(({ urn }) => urn === each.urn) ? markedForRerun(each) : each,
   );
 }
 
 /** Adds a script that has printed `stdout`. The script's predecessor is left for Pulumi to delete. */
 export function withCreated(
-  resources: readonly StateResource[],
-  script: StateResource,
+  resources: readonly StoredResource[],
+  script: StoredResource,
   stdout: string,
-): StateResource[] {
+): StoredResource[] {
   const former = resources.find((each) => each.urn === script.urn && !each.delete);
   const place = resources.findIndex(({ urn }) => urn === script.urn);
   const before = place < 0 ? resources : resources.slice(0, place);

@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { askingMachines } from "../../components/host/machines/knock.ts";
+import { inPlain } from "../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import type { Finding } from "../../components/internal/util/finding.ts";
 import { copyStep } from "./copy.ts";
 import { orphanStepsIn, staleLockStep, unprovenLockStep } from "./deadRun.ts";
@@ -11,7 +13,6 @@ import { pendingSteps, surveyPending, withoutDeleted } from "./pending.ts";
 import { scriptRemovalSteps, sortPendingScripts, withPendingScripts } from "./pendingScripts.ts";
 import { projectFolder } from "./project.ts";
 import { backendInUse, cancelRun, exportState, fullNameOf, importState, locksOf } from "./stack.ts";
-import { inPlain, type StateResource } from "./state.ts";
 import { planSwarmLosses } from "./swarmLoss.ts";
 import { type UnrecordedRequest, unrecordedSteps } from "./unrecorded.ts";
 
@@ -123,7 +124,7 @@ async function planRepairs(
 
 function surveyLosses(
   stack: string,
-  resources: readonly StateResource[],
+  resources: readonly StoredResource[],
   hosts: readonly string[],
 ) {
   const state = resources.map(inPlain);

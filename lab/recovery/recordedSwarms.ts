@@ -1,7 +1,8 @@
-import { isScriptOf, stepNameOf, swarmNodeIdOf } from "../../components/host/machines/clusters.ts";
-import { type Machine, machineOf, variablesOf } from "../../components/host/machines/recorded.ts";
+import { type Machine, machineOf } from "../../components/host/machines/recorded.ts";
+import { SwarmNodeRecord, SwarmRoleRecord } from "../../components/internal/state/records/swarm.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { isStepOf, stepNameOf } from "../../components/internal/state/resource.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
-import type { StateResource } from "./state.ts";
 
 // Reads swarms from the scripts of their nodes. The list of roles is on the first manager, and is
 // forgotten with that host.
@@ -23,22 +24,22 @@ export interface RecordedSwarm {
 }
 
 /** `script` is in plain text. */
-export function recordedNodeOf(script: StateResource): RecordedNode | undefined {
-  const id = swarmNodeIdOf(script);
-  if (id === undefined) return undefined;
-  const { ADDRESS = "", DATA_ADDRESS = ADDRESS, JOIN } = variablesOf(script);
+export function recordedNodeOf(script: StoredResource): RecordedNode | undefined {
+  const node = SwarmNodeRecord.read(script);
+  if (node?.id === undefined) return undefined;
+  const { id, address, dataAddress, isFirstManager } = node;
   return {
     id,
     nodeName: stepNameOf(script).slice(`${nameIn(script.parent ?? "")}-`.length),
     machine: machineOf(script),
-    address: ADDRESS,
-    dataAddress: DATA_ADDRESS,
-    isFirstManager: JOIN === undefined,
+    address,
+    dataAddress,
+    isFirstManager,
   };
 }
 
-export function recordedSwarms(state: readonly StateResource[]): RecordedSwarm[] {
-  const scripts = state.filter((each) => isScriptOf("SwarmCluster", each));
+export function recordedSwarms(state: readonly StoredResource[]): RecordedSwarm[] {
+  const scripts = state.filter((each) => isStepOf("SwarmCluster", each));
   const parents = new Set(scripts.map(({ parent = "" }) => parent));
   return [...parents].map((urn) => {
     const name = nameIn(urn);
@@ -47,7 +48,7 @@ export function recordedSwarms(state: readonly StateResource[]): RecordedSwarm[]
       own.some(
         (each) =>
           stepNameOf(each) === `${name}-role-of-${nodeName}` &&
-          variablesOf(each).ROLE === "manager",
+          SwarmRoleRecord.read(each)?.role === "manager",
       );
     const nodes = own
       .flatMap((each) => recordedNodeOf(each) ?? [])

@@ -1,3 +1,5 @@
+import { ExportedState } from "../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import {
   type CommandFailure,
   errorTail,
@@ -6,7 +8,6 @@ import {
 } from "../../components/internal/util/run.ts";
 import { LabError } from "../hosts/errors.ts";
 import { type Lock, locksInError } from "./locks.ts";
-import type { ExportedState, StateResource } from "./state.ts";
 
 // Reaches a stack only through the user's `pulumi`, and so works with every backend.
 
@@ -40,17 +41,16 @@ export async function backendInUse(): Promise<string> {
 export const exportEncrypted = (stack: string): Promise<string> =>
   pulumi(["stack", "export", "--stack", stack]);
 
-export async function exportState<Resource = StateResource>(
-  stack: string,
-): Promise<ExportedState<Resource>> {
-  return JSON.parse(await pulumi(["stack", "export", "--show-secrets", "--stack", stack]));
+export async function exportState(stack: string): Promise<ExportedState> {
+  const printed = await pulumi(["stack", "export", "--show-secrets", "--stack", stack]);
+  return ExportedState.parse(JSON.parse(printed));
 }
 
 /** Replaces the resources of a state. Pulumi encrypts the secrets, and drops pending operations. */
-export async function importState<Resource>(
+export async function importState(
   stack: string,
-  exported: ExportedState<Resource>,
-  resources: readonly Resource[],
+  exported: ExportedState,
+  resources: readonly StoredResource[],
 ): Promise<void> {
   const state = { ...exported, deployment: { ...exported.deployment, resources } };
   await pulumi(["stack", "import", "--stack", stack], { input: JSON.stringify(state) });

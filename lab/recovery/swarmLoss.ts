@@ -1,6 +1,7 @@
 import { failureTolerance } from "../../components/etcd/args/settings.ts";
 import type { AskMachine } from "../../components/host/machines/knock.ts";
 import { lockedManagerAdvice, type Standing } from "../../components/host/machines/standing.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { type Finding, warning } from "../../components/internal/util/finding.ts";
 import { sh } from "../../components/internal/util/shell.ts";
 import { LabError } from "../hosts/errors.ts";
@@ -10,7 +11,6 @@ import {
   recordedNodeOf,
   recordedSwarms,
 } from "./recordedSwarms.ts";
-import type { StateResource } from "./state.ts";
 import { hasLostMajority, type NodeReport, reportOf, type SurvivingNode } from "./swarmReports.ts";
 import { aloneStep, deadNodeStep, stepAsideStep } from "./swarmSteps.ts";
 
@@ -21,8 +21,8 @@ export interface SwarmPlan {
 
 /** Asks all survivors of each swarm that has lost a node. All resources are in plain text. */
 export async function planSwarmLosses(
-  state: readonly StateResource[],
-  forgotten: readonly StateResource[],
+  state: readonly StoredResource[],
+  forgotten: readonly StoredResource[],
   ask: AskMachine,
   patienceMs?: number,
 ): Promise<SwarmPlan> {

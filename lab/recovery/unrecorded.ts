@@ -1,4 +1,6 @@
 import { isAnonymous } from "../../components/container/args/mounts.ts";
+import type { PendingOperation } from "../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { COMPOSE_PROJECT } from "../../components/internal/util/dockerNames.ts";
 import type { Finding } from "../../components/internal/util/finding.ts";
 import { CREATOR_LABEL } from "../../components/internal/util/identity.ts";
@@ -13,7 +15,7 @@ import {
   objectsOn,
   removalSteps,
 } from "./engines.ts";
-import { labelsOf, type PendingOperation, type StateResource } from "./state.ts";
+import { labelsOf } from "./state.ts";
 
 export interface UnrecordedRequest {
   /** The SSH destinations to search. */
@@ -24,7 +26,7 @@ export interface UnrecordedRequest {
 
 const unrecordedContainers = (
   owner: string,
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
   { containers }: EngineObjects,
 ): InspectedContainer[] =>
   containers.filter(
@@ -42,7 +44,7 @@ const projectOf = ({ Config }: InspectedContainer): string =>
  */
 export function ownProjects(
   owner: string,
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
   engines: readonly EngineObjects[],
   command: Shell,
 ): string[] {
@@ -64,7 +66,7 @@ export function ownProjects(
 export function unrecordedObjects(
   owner: string,
   projects: readonly string[],
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
   objects: EngineObjects,
 ): EngineObjects {
   const isRecorded = (id: string): boolean => state.some((each) => each.id === id);
@@ -93,7 +95,7 @@ export function unrecordedObjects(
 /** Only the state knows where an anonymous volume belongs, so a new container would start empty. */
 function refuseAnonymousVolumes(
   containers: readonly InspectedContainer[],
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
 ): void {
   const recorded = JSON.stringify(state.map(({ outputs }) => outputs?.environment));
   const lines = containers.flatMap(({ Name: container, Mounts }) =>
@@ -112,7 +114,7 @@ function refuseAnonymousVolumes(
 export async function unrecordedSteps(
   stack: string,
   { host: hosts = [], projectName }: UnrecordedRequest,
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
   operations: readonly PendingOperation[],
 ): Promise<Finding[]> {
   if (operations.length > 0)

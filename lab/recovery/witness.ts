@@ -1,8 +1,3 @@
-import {
-  etcdMemberOf,
-  membersListedBy,
-  swarmNodeIdOf,
-} from "../../components/host/machines/clusters.ts";
 import type { AskMachine } from "../../components/host/machines/knock.ts";
 import {
   type Endpoint,
@@ -11,18 +6,23 @@ import {
   reachScript,
 } from "../../components/host/machines/reach.ts";
 import {
-  DOCKER_PROVIDER,
   endpointOf,
   type Machine,
   nameOfMachine,
   resourcesOn,
-  variablesOf,
 } from "../../components/host/machines/recorded.ts";
 import { expectedTraces, showsTrace, TRACES } from "../../components/host/machines/traces.ts";
 import { LOOPBACK } from "../../components/internal/ssh/response.ts";
+import {
+  EtcdMemberRecord,
+  EtcdQuorumRecord,
+} from "../../components/internal/state/records/etcd.ts";
+import { SwarmNodeRecord } from "../../components/internal/state/records/swarm.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { DOCKER_PROVIDER } from "../../components/internal/state/resource.ts";
 import { PORTS } from "../../components/internal/util/ports.ts";
 import type { MissingMachine } from "./missingMachines.ts";
-import { referenceTo, type StateResource } from "./state.ts";
+import { referenceTo } from "./state.ts";
 
 // Decides whether a machine is lost. The workstation's own silence proves nothing: the fault may be
 // in the workstation's network.
@@ -35,7 +35,7 @@ export interface LossVerdict {
 
 export interface Inquiry {
   /** In plain text. */
-  readonly state: readonly StateResource[];
+  readonly state: readonly StoredResource[];
   /** The recorded machines that nobody has declared lost. */
   readonly survivors: readonly Machine[];
   readonly ask: AskMachine;
@@ -68,7 +68,7 @@ async function askMachineItself(machine: Machine, { state, ask }: Inquiry): Prom
 }
 
 /** The address may have gone to another of the stack's hosts. */
-function withoutOtherEngines(machine: Machine, state: readonly StateResource[]): StateResource[] {
+function withoutOtherEngines(machine: Machine, state: readonly StoredResource[]): StoredResource[] {
   const own = resourcesOn(machine, state);
   const others = state.filter((each) => each.type === DOCKER_PROVIDER && !own.includes(each));
   const references = others.map(referenceTo);
@@ -110,19 +110,19 @@ async function askSurvivors(
   return { kind: "lost", reason: `${name} cannot reach that machine either` };
 }
 
-function endpointsOf(machine: Machine, state: readonly StateResource[]): Endpoint[] {
+function endpointsOf(machine: Machine, state: readonly StoredResource[]): Endpoint[] {
   const { address, port } = machine;
   const ofClusters = resourcesOn(machine, state).flatMap(clusterEndpointsOf);
   // A forwarded port of the workstation means something else on any other host.
   return [{ address, port }, ...ofClusters].filter((each) => !LOOPBACK.test(each.address));
 }
 
-function clusterEndpointsOf(script: StateResource): Endpoint[] {
-  const { ADDRESS: address, PEER_PORT } = variablesOf(script);
-  if (!address) return [];
-  if (etcdMemberOf(script)) return [{ address, port: Number(PEER_PORT) }];
-  return swarmNodeIdOf(script)
-    ? [PORTS.gossip, PORTS.managers].map((port) => ({ address, port }))
+function clusterEndpointsOf(script: StoredResource): Endpoint[] {
+  const member = EtcdMemberRecord.read(script);
+  if (member) return [{ address: member.address, port: member.peerPort }];
+  const node = SwarmNodeRecord.read(script);
+  return node
+    ? [PORTS.gossip, PORTS.managers].map((port) => ({ address: node.address, port }))
     : [];
 }
 
@@ -133,7 +133,7 @@ function clusterEndpointsOf(script: StateResource): Endpoint[] {
 function provenEndpoints(
   survivor: Machine,
   machine: Machine,
-  state: readonly StateResource[],
+  state: readonly StoredResource[],
 ): Endpoint[] {
   const clusters = resourcesOn(survivor, state).flatMap((each) => joinedCluster(each, state) ?? []);
   return resourcesOn(machine, state)
@@ -142,14 +142,16 @@ function provenEndpoints(
 }
 
 /** Returns the swarm's URN, or etcd's token, if the script's host is known to have joined. */
-function joinedCluster(script: StateResource, state: readonly StateResource[]): string | undefined {
-  if (swarmNodeIdOf(script)) return script.parent;
-  const member = etcdMemberOf(script);
+function joinedCluster(
+  script: StoredResource,
+  state: readonly StoredResource[],
+): string | undefined {
+  if (SwarmNodeRecord.read(script)) return script.parent;
+  const member = EtcdMemberRecord.read(script);
   if (!member) return undefined;
   // The script of a founding member succeeds before the member has reached any peer.
-  const hasHadQuorum = state.some(
-    (each) =>
-      membersListedBy(each).includes(member.name) && variablesOf(each).TOKEN === member.token,
+  const hasHadQuorum = EtcdQuorumRecord.readAll(state).some(
+    ({ members, token }) => token === member.token && members.includes(member.memberName),
   );
   return hasHadQuorum ? member.token : undefined;
 }

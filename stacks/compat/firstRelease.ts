@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
-import { type ExistingResource, lastOutputs } from "../settings/lastOutputs.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { lastOutputs } from "../settings/lastOutputs.ts";
 
 // Needed by: Pulumi states written by the first 0.1.0 release (commit 81c5658).
 
@@ -26,7 +27,7 @@ const Checks = z.array(z.object({ lab: z.string() })).default([]);
  * Returns the names of the labs that have checks in the recorded outputs. A state from the first
  * release has no `Lab` components, so only the checks show which labs exist.
  */
-export function checkedLabs(state: readonly ExistingResource[]): string[] {
+export function checkedLabs(state: readonly StoredResource[]): string[] {
   const checks = Checks.parse(lastOutputs(state)?.checks);
   return [...new Set(checks.map(({ lab }) => lab))];
 }

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedState } from "../../components/internal/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../../components/internal/pulumi/sdk.ts";
+import { recordedState } from "../../components/internal/state/fromSdk.ts";
 import { type HostRecord, hostRecordOf } from "../settings/hostRecord.ts";
 import { RECORD_TYPE, stackOutputs } from "../settings/lastOutputs.ts";
 import type { Config } from "../settings/resolved.ts";

@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { logInfo } from "../../components/internal/pulumi/log.ts";
-import { recordedState } from "../../components/internal/pulumi/recorded.ts";
-import { connection, type StoredResource } from "../../components/internal/pulumi/sdk.ts";
+import { connection } from "../../components/internal/pulumi/sdk.ts";
+import { recordedState } from "../../components/internal/state/fromSdk.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { lastOutputs, stackOutputs } from "../settings/lastOutputs.ts";
 import { cliHidesOutputs, wantsSummary } from "../settings/readConfig.ts";
 import { differsFromRecorded, overviewOf } from "../topology/overview.ts";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { logWarning } from "../../components/internal/pulumi/log.ts";
-import { recordedState } from "../../components/internal/pulumi/recorded.ts";
+import { recordedState } from "../../components/internal/state/fromSdk.ts";
 import { lostSettingsProblem, type StackConfig } from "../settings/displaced.ts";
 import { fitToState } from "../settings/fitToState.ts";
 import { renameProblem } from "../settings/renamed.ts";

@@ -15,9 +15,9 @@ import {
 import { readProject, throwIfComposeProblems } from "../../components/compose/read/readProject.ts";
 import { markOf } from "../../components/compose/read/variables/marks.ts";
 import { renameAndMoveProblems } from "../../components/compose/review/moves.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { LOCAL } from "../values/fields.ts";
-import type { ExistingResource } from "./lastOutputs.ts";
 import { machineOf, publishAddressOn } from "./placement.ts";
 import type { Application, Config } from "./resolved.ts";
 import { secretVariablesOf } from "./secretVariables.ts";
@@ -26,7 +26,7 @@ import { secretVariablesOf } from "./secretVariables.ts";
  * Reads the Compose project of the lab `app` and adds its plan to the config. Throws a RunError
  * for every problem that can be detected without contacting a Docker engine.
  */
-export function withApplication(config: Config, state: readonly ExistingResource[]): Config {
+export function withApplication(config: Config, state: readonly StoredResource[]): Config {
   if (!config.labs.includes("app")) return config;
   try {
     return { ...config, application: checkedPlan(config, state) };
@@ -36,7 +36,7 @@ export function withApplication(config: Config, state: readonly ExistingResource
   }
 }
 
-function checkedPlan(config: Config, state: readonly ExistingResource[]): Application {
+function checkedPlan(config: Config, state: readonly StoredResource[]): Application {
   const settings = config.settings.app;
   const command = findCompose([CHECKOUT_COMPOSE]);
   if (!command) {
@@ -70,7 +70,7 @@ const missingSwarmProblems = ({ networks }: ComposePlan): string[] =>
         `${whyOverlay(network)}. Add swarm to dockernet:labs, or place these services on one host`,
     );
 
-export function applicationHistory(state: readonly ExistingResource[]): History {
+export function applicationHistory(state: readonly StoredResource[]): History {
   const urns = state.filter(({ type }) => type === PROJECT_TYPE).map(({ urn }) => urn);
   return historyOf(urns, state);
 }

@@ -1,7 +1,8 @@
+import { SwarmNodeRecord } from "../../components/internal/state/records/swarm.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 import { checkedLabs } from "../compat/firstRelease.ts";
 import { LAB_TYPE } from "../labs/index.ts";
-import type { ExistingResource } from "./lastOutputs.ts";
 import { nodeNames } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
@@ -24,7 +25,7 @@ const reliesOnDefaults = ({ given }: StackConfig): boolean => !given.includes("l
  */
 export function lostSettingsProblem(
   config: StackConfig,
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): string | undefined {
   if (!reliesOnDefaults(config)) return undefined;
   const lost = [
@@ -39,10 +40,10 @@ export function lostSettingsProblem(
   );
 }
 
-const namesOf = (state: readonly ExistingResource[], ...types: readonly string[]): string[] =>
+const namesOf = (state: readonly StoredResource[], ...types: readonly string[]): string[] =>
   state.filter(({ type }) => types.includes(type)).map(({ urn }) => nameIn(urn));
 
-function displacedLabs({ labs }: StackConfig, state: readonly ExistingResource[]): string[] {
+function displacedLabs({ labs }: StackConfig, state: readonly StoredResource[]): string[] {
   const components = namesOf(state, LAB_TYPE);
   const running = components.length > 0 ? components : checkedLabs(state);
   return running
@@ -50,10 +51,7 @@ function displacedLabs({ labs }: StackConfig, state: readonly ExistingResource[]
     .map((name) => `the lab ${name}`);
 }
 
-function displacedHosts(
-  { given, nodes }: StackConfig,
-  state: readonly ExistingResource[],
-): string[] {
+function displacedHosts({ given, nodes }: StackConfig, state: readonly StoredResource[]): string[] {
   if (given.includes("hosts")) return [];
   const practiceNodes = namesOf(
     state,
@@ -79,12 +77,11 @@ function displacedHosts(
  */
 function displacedSwarm(
   { given, labs, settings }: StackConfig,
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): string[] {
   if (!labs.includes("swarm") || given.includes("swarm")) return [];
-  const other = state
-    .filter(({ urn }) => urn.includes(":SwarmCluster$"))
-    .flatMap(({ outputs }) => /^POOLS='([\d./]+)'$/m.exec(String(outputs?.stdin))?.[1] ?? [])
+  const other = SwarmNodeRecord.readAll(state)
+    .flatMap(({ pools }) => pools)
     .find((pool) => pool !== settings.swarm.pool);
   return other === undefined ? [] : [`the swarm with the pool ${other}`];
 }

@@ -1,6 +1,7 @@
-import { unframed } from "../../components/internal/shell/frame.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { isStepOf } from "../../components/internal/state/resource.ts";
+import { scriptRunOf } from "../../components/internal/state/scriptRun.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
-import type { ExistingResource } from "./lastOutputs.ts";
 import type { Config } from "./resolved.ts";
 
 /** The major version of Docker in Debian 12. */
@@ -12,18 +13,15 @@ const DEBIAN_12_ENGINE = 20;
  */
 export function downgradeProblem(
   { hosts, nodes }: Config,
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): string | undefined {
   if (hosts.length > 0 || nodes.lab !== "swarm" || nodes.image !== "node") return undefined;
   // Read each practice node's Docker version from the stdout of the Pulumi command that waits for
   // the node to start. That output stays in the Pulumi state after a refresh, even if the node's
   // container no longer exists.
-  const nodeScripts = state.filter(({ urn }) =>
-    urn.includes(":PracticeNode$command:local:Command::"),
-  );
-  for (const { urn, outputs } of nodeScripts) {
-    const printed = unframed(String(outputs?.stdout)) ?? "";
-    const [version, major] = /^(\d+)\.\d+/.exec(printed) ?? [];
+  const nodeScripts = state.filter((each) => isStepOf("PracticeNode", each)).map(scriptRunOf);
+  for (const { urn, output = "" } of nodeScripts) {
+    const [version, major] = /^(\d+)\.\d+/.exec(output) ?? [];
     if (version === undefined || Number(major) <= DEBIAN_12_ENGINE) continue;
     return (
       `swarm.debian: 12 would start Docker 20.10 on the data of Docker ${version} on ${nameIn(urn)}. ` +

@@ -1,9 +1,9 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { withApplication } from "./application.ts";
 import { downgradeProblem } from "./downgrade.ts";
 import { swarmCounterProblem } from "./hitCounters.ts";
 import { withKnownHosts } from "./knownHosts.ts";
-import type { ExistingResource } from "./lastOutputs.ts";
 import { withRecordedImages } from "./recordedImages.ts";
 import { redisMoveProblem } from "./redisHome.ts";
 import type { Config } from "./resolved.ts";
@@ -13,7 +13,7 @@ import type { Config } from "./resolved.ts";
  * change that would lose data. The Pulumi program and `lab doctor` both call this function, so
  * `lab doctor` reports the same changes that `up` would refuse.
  */
-export function fitToState(given: Config, state: readonly ExistingResource[]): Config {
+export function fitToState(given: Config, state: readonly StoredResource[]): Config {
   const config = withKnownHosts(withRecordedImages(given, state), state);
   const problem =
     downgradeProblem(config, state) ??

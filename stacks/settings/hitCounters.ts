@@ -1,8 +1,8 @@
 import { REDIS } from "../../components/container/hit-counter/services.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 import type { LabSettings } from "../labs/index.ts";
 import { HITS_VOLUME } from "../labs/swarm/description.ts";
-import type { ExistingResource } from "./lastOutputs.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
 // The lab `swarm` includes a hit counter, and the hit counter of the lab `counter` can also join
@@ -52,7 +52,7 @@ export function twoCountersProblems(config: Labs): string[] {
  */
 export function swarmCounterProblem(
   config: Labs,
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): string | undefined {
   const successor = successorOfSwarmCounter(config);
   if (successor === undefined || !state.some(isOfSwarmCounter)) return undefined;
@@ -63,7 +63,7 @@ export function swarmCounterProblem(
   );
 }
 
-function isOfSwarmCounter({ type, urn }: ExistingResource): boolean {
+function isOfSwarmCounter({ type, urn }: StoredResource): boolean {
   if (type === "docker:index/volume:Volume") return nameIn(urn) === HITS_VOLUME;
   return type === "dockernet:index:SwarmService" && nameIn(urn) === REDIS.host;
 }

@@ -1,10 +1,11 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import { keyOf } from "../../components/internal/shell/sshOptions.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { InferredHostRecord } from "../compat/inferredHosts.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { HostRecord } from "./hostRecord.ts";
 import type { OwnHost } from "./hosts.ts";
-import { type ExistingResource, lastOutputs } from "./lastOutputs.ts";
+import { lastOutputs } from "./lastOutputs.ts";
 import { usesHosts } from "./placement.ts";
 import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
@@ -13,7 +14,7 @@ import type { Config } from "./resolved.ts";
  * Applies the host order, numbers and identities that the previous update recorded. Throws if the
  * settings would lose data, by replacing a practice node or by removing a swarm's first host.
  */
-export function withKnownHosts(config: Config, state: readonly ExistingResource[]): Config {
+export function withKnownHosts(config: Config, state: readonly StoredResource[]): Config {
   if (!usesHosts(config)) return config;
   const record = readHostRecord(config.identity.stack, state);
   const problem =
@@ -29,7 +30,7 @@ export function withKnownHosts(config: Config, state: readonly ExistingResource[
  * state. Throws if that record is unreadable, because without it the hosts would be renumbered and
  * settings that lose the hosts' data would go undetected.
  */
-export function readHostRecord(stack: string, state: readonly ExistingResource[]): HostRecord {
+export function readHostRecord(stack: string, state: readonly StoredResource[]): HostRecord {
   const outputs = lastOutputs(state);
   if (outputs === undefined) return { hosts: [] };
   const read =

@@ -1,3 +1,5 @@
+import type { StoredResource } from "../../components/internal/state/resource.ts";
+
 /**
  * The type token of the resource that stores a copy of the stack's outputs (see
  * stacks/environment/outputs.ts).
@@ -11,7 +13,7 @@ export const RECORD_TYPE = "dockernet:index:OutputRecord";
 export const PROBE_IMAGES_TYPE = "dockernet:index:ProbeImageRecord";
 
 type Outputs = Readonly<Record<string, unknown>>;
-type State = readonly Pick<ExistingResource, "type" | "outputs">[];
+type State = readonly Pick<StoredResource, "type" | "outputs">[];
 
 /**
  * Returns the outputs of the first resource of a type, or undefined if the state has no such
@@ -42,10 +44,3 @@ export const lastOutputs = (state: State): Outputs | undefined =>
  * connections. Returns undefined if no update has recorded the ids yet.
  */
 export const probeImagesIn = (state: State): unknown => outputsOf(state, PROBE_IMAGES_TYPE)?.images;
-
-/** A resource recorded in an environment's Pulumi state. */
-export interface ExistingResource {
-  readonly urn: string;
-  readonly type: string;
-  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
-}

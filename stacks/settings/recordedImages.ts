@@ -1,4 +1,4 @@
-import type { ExistingResource } from "./lastOutputs.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import type { Config } from "./resolved.ts";
 
 /**
@@ -15,7 +15,7 @@ export const isImageSourceFromState = ({ hosts, hostImages }: Config): boolean =
  */
 export function withRecordedImages<C extends Config>(
   config: C,
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): C {
   if (!isImageSourceFromState(config)) return config;
   const has = (component: string) =>

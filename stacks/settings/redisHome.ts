@@ -1,8 +1,8 @@
 import * as z from "zod";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { MACHINE_LABEL } from "../../components/internal/util/identity.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 import { LOCAL } from "../values/fields.ts";
-import type { ExistingResource } from "./lastOutputs.ts";
 import { machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
@@ -14,7 +14,7 @@ const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nulli
  */
 export function redisMoveProblem(
   config: Config,
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): string | undefined {
   const volume = state.find(
     ({ type, urn }) => type === "docker:index/volume:Volume" && nameIn(urn) === "hit-counter-hits",

@@ -1,17 +1,14 @@
-import { parseAssignments } from "../../components/internal/shell/scriptText.ts";
+import { OwnerRecord } from "../../components/internal/state/records/script.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { type Identity, ownerOf } from "../../components/internal/util/identity.ts";
 import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
-import type { ExistingResource } from "./lastOutputs.ts";
 
 /**
  * Returns the owner mark (`project/stack`) with which dockernet's shell scripts tagged the
- * environment's objects, read from the scripts' stdin in the Pulumi state. Renaming the stack does
- * not change the recorded mark.
+ * environment's objects, which renaming the stack does not change.
  */
-export const recordedOwner = (state: readonly ExistingResource[]): string | undefined =>
-  state
-    .map(({ outputs }) => parseAssignments(String(outputs?.stdin)).OWNER)
-    .find((owner) => owner?.includes("/"));
+export const recordedOwner = (state: readonly StoredResource[]): string | undefined =>
+  OwnerRecord.readAll(state).find(({ owner }) => owner.includes("/"))?.owner;
 
 /**
  * Returns an error and a fix if the stack has been renamed, or undefined otherwise. Object names
@@ -20,7 +17,7 @@ export const recordedOwner = (state: readonly ExistingResource[]): string | unde
  */
 export function renameProblem(
   identity: Identity,
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): { readonly what: string; readonly fix: string } | undefined {
   const owner = recordedOwner(state);
   if (owner === undefined || owner === ownerOf(identity)) return undefined;

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
 import { withVerbs } from "../../components/host/script/verbs.ts";
 import { assignments, readScript } from "../../components/internal/shell/scriptText.ts";
-import type { StateResource } from "../../lab/recovery/state.ts";
+import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { withoutStackTraces } from "../support/stackTraces.ts";
 
 export type Registered = pulumi.runtime.MockResourceArgs;
@@ -169,8 +169,8 @@ export function recordRequests(): Request[] {
 }
 
 /** Returns a list that collects the resources, with the edges that a Pulumi state would record. */
-export function recordState(): StateResource[] {
-  const state: StateResource[] = [];
+export function recordState(): StoredResource[] {
+  const state: StoredResource[] = [];
   observeRequests((request, done) => (error, response) => {
     const byProperty = [...request.getPropertydependenciesMap().entries()];
     state.push({

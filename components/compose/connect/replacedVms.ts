@@ -10,8 +10,8 @@ import { dockerProviderOf, providerHosts } from "../../host/engine/engineShell.t
 import type { SshHost } from "../../host/machines/host.ts";
 import { isLab } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { recordedState } from "../../internal/pulumi/recorded.ts";
 import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
 import type { ComposeProjectArgs } from "../args.ts";
@@ -104,7 +104,7 @@ async function holdersInState(name: string, host: SshHost, now: DataHolders): Pr
     const identity = await holder?.identity;
     if (identity?.isSkipped) return serial;
     const urn = await valueIfKnown(holder?.resource.urn);
-    const recordedId = state.find((each) => each.urn === urn)?.outputs.id;
+    const recordedId = state.find((each) => each.urn === urn)?.outputs?.id;
     // Not every provider has the id among a resource's outputs.
     if (typeof recordedId !== "string") return serial || name || "host";
     return recordedId === (await valueIfKnown(holder?.resource.id)) ? serial : recordedId;

@@ -4,6 +4,7 @@ import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
 import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
 import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
+import { ComposeRecord } from "../../internal/state/records/container.ts";
 import { ownerOf } from "../../internal/util/identity.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import { recordOf } from "../plan/record.ts";
@@ -57,10 +58,10 @@ function declareRecord(
 ): pulumi.Resource {
   const { plan, swarm } = connected;
   const owner = ownerOf(ownIdentity());
-  const environment = {
-    RECORD: JSON.stringify({ ...recordOf(plan), owner, swarm, vms }),
-    KEPT: keptDataNotice(connected),
-  };
+  const environment = ComposeRecord.write({
+    plan: JSON.stringify({ ...recordOf(plan), owner, swarm, vms }),
+    keptData: keptDataNotice(connected),
+  });
   const inputs = { environment, delete: 'printf %s "$KEPT"' };
   const options = { ...commandOptions(component), parent: component, dependsOn: opts?.dependsOn };
   return new local.Command(`${name}-record`, inputs, options);

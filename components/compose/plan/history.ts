@@ -1,18 +1,14 @@
-import type { AnonymousVolume } from "../../container/args/mounts.ts";
+import type { AnonymousVolume } from "../../internal/state/records/container.ts";
+import { ComposeRecord, VolumesRecord } from "../../internal/state/records/container.ts";
+import type { StoredResource } from "../../internal/state/resource.ts";
+import { LOCAL_COMMAND } from "../../internal/state/resource.ts";
 import { childUrn, nameIn, typeIn } from "../../internal/util/urn.ts";
 import { type ProjectRecord, parseRecord } from "./record.ts";
 import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
 
-const COMMAND_TYPE = "command:local:Command";
 const CONTAINER_TYPE = "docker:index/container:Container";
 const IMAGE_TYPE = "docker:index/remoteImage:RemoteImage";
 const NETWORK_TYPE = "docker:index/network:Network";
-
-/** A resource as recorded in the Pulumi state. */
-export interface Stored {
-  readonly urn: string;
-  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
-}
 
 /** What the Pulumi state knows about a Compose project from earlier updates. */
 export interface History {
@@ -75,13 +71,13 @@ interface RecordedObject {
  * Reads a Compose project's history from the Pulumi state. `urns` are the URNs that the component
  * may have in the state. Throws a ComposeError if the project's record is unreadable.
  */
-export function historyOf(urns: readonly string[], state: readonly Stored[]): History {
+export function historyOf(urns: readonly string[], state: readonly StoredResource[]): History {
   const byUrn = new Map(state.map((stored) => [stored.urn, stored]));
   const recordStepOf = (project: string) =>
-    byUrn.get(childUrn(project, COMMAND_TYPE, `${nameIn(project)}-record`));
+    ComposeRecord.read(byUrn.get(childUrn(project, LOCAL_COMMAND, `${nameIn(project)}-record`)));
   const recordAt = (project: string): ProjectRecord | undefined => {
     const step = recordStepOf(project);
-    return step?.outputs?.environment ? parseRecord(variableOf(step, "RECORD")) : undefined;
+    return step && parseRecord(step.plan);
   };
   const record = urns.map(recordAt).find(Boolean);
   const otherProjects = state
@@ -89,7 +85,7 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
     .map(({ urn }) => ({ urn, record: recordAt(urn) }));
 
   // A URN does not name the parent, so `shop-db-web-1` may be a child of `shop` or of `shop-db`.
-  const ownResource = ({ urn }: Stored): string | undefined => {
+  const ownResource = ({ urn }: StoredResource): string | undefined => {
     const resource = urns.map((project) => resourceIn(project, urn)).find(Boolean);
     if (resource === undefined || otherProjects.length === 0) return resource;
     const isOfOther = otherProjects.some((other) =>
@@ -118,7 +114,7 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
     const container = child(CONTAINER_TYPE)?.outputs ?? {};
     const { volumes: binds, mounts, labels } = container;
     const { id, name, image } = container as Partial<Record<string, string>>;
-    const ready = child(COMMAND_TYPE, "-ready");
+    const ready = child(LOCAL_COMMAND, "-ready");
     const [readyId] = (ready?.outputs?.triggers ?? []) as string[];
     containers.set(resource, {
       id,
@@ -126,28 +122,25 @@ export function historyOf(urns: readonly string[], state: readonly Stored[]): Hi
       image,
       hasBeenReady: ready !== undefined,
       readyId,
-      anonymousVolumes: JSON.parse(variableOf(child(COMMAND_TYPE, "-volumes"), "VOLUMES") ?? "[]"),
+      anonymousVolumes: VolumesRecord.read(child(LOCAL_COMMAND, "-volumes"))?.anonymous ?? [],
       binds: Array.isArray(binds) ? binds : [],
       mounts: Array.isArray(mounts) ? mounts : [],
       labels: Array.isArray(labels) ? labels : [],
     });
   }
-  const keptData = variableOf(urns.map(recordStepOf).find(Boolean), "KEPT");
+  const keptData = urns.map(recordStepOf).find(Boolean)?.keptData;
   return { record, keptData, containers, images, objects, digests: digestsIn(urns, state) };
 }
 
 /** Reads the component's output `digests`. */
 export function digestsIn(
   urns: readonly string[],
-  state: readonly Stored[],
+  state: readonly StoredResource[],
 ): SettingsDigests | undefined {
   const stored = state.find(({ urn }) => urns.includes(urn))?.outputs?.digests;
   const { containers, networks } = (stored ?? {}) as Partial<SettingsDigests>;
   return containers && networks && { containers, networks };
 }
-
-const variableOf = (step: Stored | undefined, name: string): string | undefined =>
-  (step?.outputs?.environment as Record<string, string> | undefined)?.[name];
 
 /** Returns a resource's name without the project's name, if the URN fits a child of the project. */
 function resourceIn(project: string, urn: string): string | undefined {

@@ -4,10 +4,12 @@ import { runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { LOCAL_SHELL, stdinShellCommand } from "../../internal/shell/hostShell.ts";
 import { assignments, LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
+import type { ProbeRecord } from "../../internal/state/records/probe.ts";
+import { subjectLine } from "../../internal/state/records/probe.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { quote } from "../../internal/util/quote.ts";
 import type { ProbeImage } from "../../reachability/connect.ts";
-import { declareProbe, type LastProbe } from "../../reachability/probeStep.ts";
+import { declareProbe } from "../../reachability/probeStep.ts";
 import type { ProjectContext } from "../connect/types.ts";
 
 // A probe of a Compose project may need several engines at once. So its step runs on the
@@ -52,11 +54,8 @@ interface StepScript {
   /** A digest of everything whose change calls for a new probe. */
   readonly subject: string;
   readonly lines: readonly string[];
-  readonly last: LastProbe | undefined;
+  readonly last: ProbeRecord | undefined;
 }
-
-export const hasProbed = (last: LastProbe | undefined, subject: string): boolean =>
-  last?.stdin?.startsWith(`# ${subject}\n`) === true;
 
 /** Runs a probe step, and returns the output. Returns undefined if Pulumi skips the step. */
 export async function runProbeStep(
@@ -66,7 +65,7 @@ export async function runProbeStep(
 ): Promise<string | undefined> {
   const isSecret = engines.some(({ shell }) => shell.isSecret);
   const shell = { ...LOCAL_SHELL, environment: {}, isSecret: false };
-  const text = [`# ${subject}`, ...lines, "exit 0", ""].join("\n");
+  const text = [subjectLine(subject), ...lines, "exit 0", ""].join("\n");
   const script = isSecret ? pulumi.secret(text) : text;
   const step = declareProbe(component, name, { action: "probe", shell, script, last });
   const result = await valueIfKnown({ create: step.create, stdout: step.stdout });
@@ -78,7 +77,7 @@ export async function runProbeStep(
 export function keepProbeStep(
   component: pulumi.Resource,
   name: string,
-  last: LastProbe | undefined,
+  last: ProbeRecord | undefined,
 ): void {
   if (last) declareProbe(component, name, { action: "keep" });
 }

@@ -1,9 +1,9 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import type { AnonymousVolume } from "../../internal/state/records/container.ts";
 import type { ReleaseRole } from "../declare/release.ts";
 import type { Life } from "../watch/life.ts";
 import type { Advice } from "../watch/report.ts";
-import type { AnonymousVolume } from "./mounts.ts";
 import type {
   ContainerFile,
   Device,

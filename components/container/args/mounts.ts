@@ -1,21 +1,8 @@
 import { posix } from "node:path";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import type { AnonymousVolume } from "../../internal/state/records/container.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
-
-/**
- * An anonymous volume of a container: `source` is the volume's name, and `target` is its path in
- * the container.
- */
-export interface AnonymousVolume {
-  readonly source: string;
-  readonly target: string;
-  /**
-   * True if an image declared the volume with `VOLUME`. Such a volume stays mounted even if a later
-   * image no longer declares the volume.
-   */
-  readonly ofImage: boolean;
-}
 
 export type Mounts = Partial<
   pulumi.Unwrap<Pick<docker.ContainerArgs, "volumes" | "tmpfs" | "mounts">>

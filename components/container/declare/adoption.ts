@@ -1,15 +1,15 @@
 import { createHash } from "node:crypto";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Engine } from "../../host/engine/engine.ts";
-import { recordedOfType } from "../../internal/pulumi/recorded.ts";
 import { perRun, refusal } from "../../internal/pulumi/sdk.ts";
+import { recordedOfType } from "../../internal/state/fromSdk.ts";
+import type { AnonymousVolume } from "../../internal/state/records/container.ts";
 import { LAB_LABEL } from "../../internal/util/identity.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
 import { quote } from "../../internal/util/quote.ts";
 import { childUrn, nameIn, parentUrn, typeIn } from "../../internal/util/urn.ts";
 import {
-  type AnonymousVolume,
   anonymousVolumesIn,
   declaredAnonymousPaths,
   hasOtherMountAt,

@@ -1,6 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { DigestsRecord } from "../../internal/state/records/container.ts";
 import { covers, isEmpty } from "../../internal/util/covers.ts";
 import { DIGESTS_LABEL, digest } from "../../internal/util/digest.ts";
 import { outdatedInputs } from "../compat/unlabelledContainer.ts";
@@ -159,7 +160,7 @@ async function formerDigests(
   context: ContainerContext,
   values: Values,
 ): Promise<string | undefined> {
-  const recorded = (await recordedStep(context, "ready"))?.environment?.DIGESTS;
+  const recorded = DigestsRecord.read(await recordedStep(context, "ready"))?.digests;
   if (recorded !== undefined) return recorded;
   const outdated = await outdatedInputs(context, values);
   if (!outdated) return undefined;

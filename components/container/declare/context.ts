@@ -2,15 +2,12 @@ import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import { type Engine, engineOf } from "../../host/engine/engine.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { recordedUnderAlias } from "../../internal/pulumi/plainAliases.ts";
 import { probeRunState, reportUnknown } from "../../internal/pulumi/probing.ts";
-import {
-  type RecordedResource,
-  recordedChild,
-  recordedOfType,
-} from "../../internal/pulumi/recorded.ts";
 import { perRun, possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { SSH_FAILED } from "../../internal/shell/hostShell.ts";
+import type { RecordedOutputs } from "../../internal/state/fromSdk.ts";
+import { recordedChild, recordedOfType } from "../../internal/state/fromSdk.ts";
+import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import type { CommandFailure } from "../../internal/util/run.ts";
 import { nameIn } from "../../internal/util/urn.ts";
@@ -24,7 +21,7 @@ export const COMPONENT_TYPES = [COMPONENT_TYPE, ...FORMER_TYPES];
 type Outputs = pulumi.Unwrap<
   docker.ContainerArgs & Pick<docker.Container, "id" | "networkDatas" | "exitCode">
 >;
-export type RecordedContainer = RecordedResource<Outputs> & { readonly id: string };
+export type RecordedContainer = RecordedOutputs<Outputs> & { readonly id: string };
 
 /** The facts that a `Container` component gathers before it declares its `docker.Container`. */
 export interface ContainerContext {

@@ -2,9 +2,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import type { Storage } from "../../internal/state/records/container.ts";
+import { StorageRecord } from "../../internal/state/records/container.ts";
 import { ownerOf } from "../../internal/util/identity.ts";
 import { isAnonymous, type Mounts } from "../args/mounts.ts";
-import { renamedStackProblem, type Storage } from "../volume/renamedStack.ts";
+import { renamedStackProblem } from "../volume/renamedStack.ts";
 import type { ContainerContext } from "./context.ts";
 import { recordedStep } from "./steps.ts";
 
@@ -18,21 +20,21 @@ export async function guardAgainstRename(
   context: ContainerContext,
 ): Promise<pulumi.Output<Record<string, string>>> {
   const { component, inputs, old = {} } = context;
-  const { OWNER, STORAGE } = (await recordedStep(context, "volumes"))?.environment ?? {};
+  const recorded = StorageRecord.read(await recordedStep(context, "volumes"));
   const owner = ownerOf(ownIdentity());
   const storage = pulumi
     .output({ volumes: inputs.volumes, mounts: inputs.mounts })
     .apply(storageOf);
   const problem = renamedStackProblem({
-    formerOwner: OWNER,
+    formerOwner: recorded?.owner,
     owner,
-    former: STORAGE === undefined ? storageOf(old) : JSON.parse(STORAGE),
+    former: recorded?.storage ?? storageOf(old),
     planned: (await valueIfKnown(storage)) ?? [],
   });
   if (problem) throw refusal(problem, component);
   return withoutDependencies(storage).apply(
     (known): Record<string, string> =>
-      known.length === 0 ? {} : { OWNER: owner, STORAGE: JSON.stringify(known) },
+      known.length === 0 ? {} : StorageRecord.format({ owner, storage: known }),
   );
 }
 

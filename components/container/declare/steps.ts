@@ -2,16 +2,19 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
 import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
-import { recordedChild } from "../../internal/pulumi/recorded.ts";
 import { valueIfKnown, withFinalTransformation } from "../../internal/pulumi/sdk.ts";
 import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
+import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import type { ContainerContext } from "./context.ts";
 
 // Declares the helper steps of a `Container`: child resources that run before or after the
 // `docker.Container`. Each step is named after the component, with a suffix such as `-ready`.
 
-export const recordedStep = ({ urns }: Pick<ContainerContext, "urns">, suffix: string) =>
-  recordedChild<pulumi.Unwrap<local.CommandArgs>>(urns, "command:local:Command", `-${suffix}`);
+export const recordedStep = (
+  { urns }: Pick<ContainerContext, "urns">,
+  suffix: string,
+): Promise<ScriptRun | undefined> => lastRunOfChild(urns, `-${suffix}`);
 
 /**
  * Declares a helper step of a `Container`. The program's transformations may change the step's

@@ -1,9 +1,10 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { recordedUnderAlias } from "../../internal/pulumi/plainAliases.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced } from "../../internal/pulumi/veto.ts";
+import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
+import { DigestsRecord } from "../../internal/state/records/container.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
 import { nameIn, parentUrn, typeIn } from "../../internal/util/urn.ts";
 import {
@@ -57,7 +58,7 @@ export async function takeOverPhaseOf(context: ContainerContext): Promise<TakeOv
   const { old, urns, inputs } = context;
   if (!old || labelledDigests(old) !== undefined) return undefined;
   const ready = await recordedStep(context, "ready");
-  if (ready?.environment?.DIGESTS === FOREIGN_DIGESTS) {
+  if (DigestsRecord.read(ready)?.digests === FOREIGN_DIGESTS) {
     // If the take-over's first update skipped the container (`pulumi up --exclude`), the state
     // still has the old `removeVolumes` and `destroyGraceSeconds`, so the phase that corrects them
     // (`record`) must run again.

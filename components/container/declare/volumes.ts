@@ -6,11 +6,12 @@ import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { isImageId } from "../../internal/pulumi/imageIds.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import type { AnonymousVolume } from "../../internal/state/records/container.ts";
+import { VolumesRecord } from "../../internal/state/records/container.ts";
 import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
 import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import type { ContainerArgs } from "../args/args.ts";
 import {
-  type AnonymousVolume,
   anonymousVolumesToMount,
   declaredAnonymousPaths,
   hasOtherMountAt,
@@ -80,7 +81,7 @@ export async function keepVolumes(
   if (inputs.removeVolumes) return { all: [] };
   // A Compose project guards the data of all its containers.
   const ownership = release ? undefined : await guardAgainstRename(context);
-  const last = (await recordedStep(context, "volumes"))?.environment?.VOLUMES;
+  const last = VolumesRecord.read(await recordedStep(context, "volumes"))?.anonymous;
   const [image, wanted] = await Promise.all([
     valueIfKnown(inputs.image),
     valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs, mounts: inputs.mounts }),
@@ -95,7 +96,7 @@ export async function keepVolumes(
     wanted,
   );
   const found = isForeign ? asDeclared(existing, wanted) : existing;
-  const known: AnonymousVolume[] = [...JSON.parse(last ?? "[]"), ...found];
+  const known: AnonymousVolume[] = [...(last ?? []), ...found];
   const byPath = new Map(known.map((each) => [each.target, each]));
   const { paths, problem } = await imageVolumes(context, image);
   const added = [...(paths ?? []), ...declaredAnonymousPaths(wanted ?? {})].filter(
@@ -120,9 +121,9 @@ export async function keepVolumes(
   );
   if (wanted) await warnOfUnmounted(context, all, wanted);
   const notice = noticeOf && allIfKnown.apply((volumes) => printCommand(volumes.map(noticeOf)));
-  const VOLUMES = pulumi.jsonStringify(allIfKnown);
+  const variables = VolumesRecord.write({ anonymous: allIfKnown });
   const record = declareContainerStep(context, "volumes", local.Command, {
-    environment: ownership?.apply((variables) => ({ VOLUMES, ...variables })) ?? { VOLUMES },
+    environment: ownership?.apply((storage) => ({ ...variables, ...storage })) ?? variables,
     delete: notice as pulumi.Output<string> | undefined,
   });
   return { all: allIfKnown, found, problem, record };

@@ -12,14 +12,14 @@ import { gated, withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { labelList } from "../../internal/pulumi/labels.ts";
 import { isOnOtherEngine } from "../../internal/pulumi/otherEngine.ts";
 import { ownLabels } from "../../internal/pulumi/ownLabels.ts";
-import { recordedAs } from "../../internal/pulumi/recorded.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import {
   assignments,
   LOCAL_PREAMBLE,
-  parseAssignments,
   readScriptWithoutComments,
 } from "../../internal/shell/scriptText.ts";
+import { recordedAs } from "../../internal/state/fromSdk.ts";
+import { OwnerRecord } from "../../internal/state/records/script.ts";
 import { ownerInLabels } from "../../internal/util/identity.ts";
 import { type NameArgument, renamedStackProblem, type StorageChange } from "./renamedStack.ts";
 
@@ -49,15 +49,15 @@ export function dataVolume(
   const labels = pulumi
     .all([ownLabels(), pulumi.output(given)])
     .apply(([own, more]) => ({ ...own, ...more }));
-  const OWNER = labels.apply(markIn);
+  const ownMark = labels.apply(markIn);
   const recorded = recordedVolume(parent, name);
-  const accepted = Promise.all([recorded, valueIfKnown(volumeName), valueIfKnown(OWNER)]).then(
+  const accepted = Promise.all([recorded, valueIfKnown(volumeName), valueIfKnown(ownMark)]).then(
     ([former, wanted, owner]) => refuseRename(parent, former, { name: wanted, owner }, source),
   );
   const NAME = gated(volumeName, accepted);
-  const variables = { NAME, CONTAINER: containerName, OWNER };
+  const variables = { NAME, CONTAINER: containerName, ...OwnerRecord.write({ owner: ownMark }) };
   // The provider never changes the labels of a volume, so they keep the stack's former name.
-  const CREATOR = pulumi.all([NAME, OWNER]).apply(async ([wanted, owner]) => {
+  const CREATOR = pulumi.all([NAME, ownMark]).apply(async ([wanted, owner]) => {
     const { name: existing, creator = "" } = await recorded;
     return existing === wanted && creator !== owner ? creator : "";
   });
@@ -106,8 +106,11 @@ async function recordedVolume(parent: pulumi.Resource, name: string): Promise<Vo
   const labels = Object.fromEntries(
     (volume?.labels ?? []).map(({ label, value }) => [label, value]),
   );
-  const { OWNER } = parseAssignments(step?.stdin ?? "");
-  return { name: volume?.name, creator: ownerInLabels(labels), owner: OWNER };
+  return {
+    name: volume?.name,
+    creator: ownerInLabels(labels),
+    owner: OwnerRecord.read(step)?.owner,
+  };
 }
 
 /** Pulumi replaces a volume whose name changes, and so deletes the data. */

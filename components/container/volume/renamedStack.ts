@@ -1,17 +1,13 @@
 import { configSetCommand, stackRenameCommand } from "../../internal/pulumi/commandLines.ts";
+import type { Storage } from "../../internal/state/records/container.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { abridged } from "../../internal/util/lists.ts";
 
 // Programs often compute the names of volumes and folders from the project and the stack. After
 // `pulumi stack rename` such a name changes although nobody has asked for new, empty storage.
 
-export interface Storage {
-  readonly kind: "volume" | "folder" | "etcd cluster";
-  readonly value: string;
-}
-
 export interface StorageChange {
-  /** The `PROJECT/STACK` of the last update. Undefined if an earlier release has not recorded it. */
+  /** The `PROJECT/STACK` of the last update. Undefined if the state lacks that owner. */
   readonly formerOwner: string | undefined;
   readonly owner: string;
   readonly former: readonly Storage[];

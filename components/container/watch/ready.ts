@@ -2,6 +2,7 @@ import { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { veto } from "../../internal/pulumi/veto.ts";
+import { DigestsRecord } from "../../internal/state/records/container.ts";
 import type { ContainerArgs } from "../args/args.ts";
 import type { ContainerContext } from "../declare/context.ts";
 import type { DeclaredContainer } from "../declare/resource.ts";
@@ -35,7 +36,7 @@ export async function becomeReady(
   // `-ready`. Updating that resource to inputs without any command removes the delete command and
   // runs nothing.
   const inputs = {
-    environment: isOld && unlabelled ? { DIGESTS: unlabelled } : undefined,
+    environment: isOld && unlabelled ? DigestsRecord.write({ digests: unlabelled }) : undefined,
     triggers: isTolerated ? ["not ready"] : readyRun,
   };
   const ready = declareContainerStep(context, "ready", local.Command, inputs, {

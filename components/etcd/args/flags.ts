@@ -49,16 +49,3 @@ export function slownessOf(flags: Readonly<Record<string, string>>): number {
   const factor = Math.ceil(Number(flags["election-timeout"]) / ELECTION_MS);
   return factor >= 1 ? Math.min(factor, MAX_SLOWNESS) : 1;
 }
-
-/** Formats additional flags for etcd's command line, sorted by name. */
-export const formatEtcdFlags = (flags: Readonly<Record<string, string>>): string =>
-  Object.entries(flags)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([flag, value]) => `--${flag}=${value}`)
-    .join(" ");
-
-/** The inverse of {@link formatEtcdFlags}. */
-export const parseEtcdFlags = (text: string): Record<string, string> =>
-  Object.fromEntries(
-    [...text.matchAll(/--([^= ]+)=(\S+)/g)].map(([, flag, value]) => [flag, value]),
-  );

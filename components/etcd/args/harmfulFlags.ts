@@ -1,9 +1,10 @@
-import { recordedVariables } from "../../host/access/lastRun.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { EtcdMemberRecord } from "../../internal/state/records/etcd.ts";
+import type { StoredResource } from "../../internal/state/resource.ts";
 import { keptToken } from "../members/token.ts";
-import { parseEtcdFlags } from "./flags.ts";
 import type { Cluster } from "./validate.ts";
 
 // Flags that etcd accepts, but that endanger its data or break the scripts. Released versions
@@ -11,10 +12,7 @@ import type { Cluster } from "./validate.ts";
 
 type Flags = Readonly<Record<string, string>>;
 
-interface DeployedMember {
-  readonly memberName: string;
-  readonly flags: Flags;
-}
+type DeployedMember = Pick<EtcdMemberRecord, "memberName" | "flags">;
 
 interface Harm {
   readonly flag: RegExp;
@@ -141,7 +139,7 @@ async function reviewFlags(cluster: Cluster): Promise<void> {
   const flags = await valueIfKnown(cluster.flags);
   if (!flags) return;
   const names = members.map(({ memberName }) => memberName);
-  const deployed = deployedMembers(await recordedVariables(), await keptToken(cluster), names);
+  const deployed = deployedMembers(await recordedState(), await keptToken(cluster), names);
   const { problems, warnings } = judgeFlags(flags, deployed);
   if (problems[0]) throw refusal(`etcd cluster ${name}: ${problems[0]}`);
   for (const warning of warnings) await logWarning(`etcd cluster ${name}: ${warning}`, component);
@@ -149,18 +147,14 @@ async function reviewFlags(cluster: Cluster): Promise<void> {
 
 /**
  * Returns the existing members whose flags bind the update: the members that stay or, if no member
- * stays, the members that hand their data on. `runs` has the recorded variables of all scripts.
+ * stays, the members that hand their data on.
  */
 export function deployedMembers(
-  runs: readonly Readonly<Record<string, string>>[],
+  state: readonly StoredResource[],
   token: string | undefined,
   declaredNames: readonly string[],
 ): DeployedMember[] {
-  const all = runs.flatMap(({ TOKEN, NAME = "", FLAGS }) =>
-    token && TOKEN === token && FLAGS !== undefined
-      ? { memberName: NAME, flags: parseEtcdFlags(FLAGS) }
-      : [],
-  );
+  const all = EtcdMemberRecord.readAll(state).filter((member) => member.token === token);
   const staying = all.filter(({ memberName }) => declaredNames.includes(memberName));
   return staying.length > 0 ? staying : all;
 }

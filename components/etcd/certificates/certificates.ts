@@ -5,8 +5,7 @@ import { isLab, upCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { reportDrift } from "../../internal/pulumi/probing.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { recordedOutput, unframed } from "../../internal/shell/frame.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { EtcdCertificatesRecord } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
@@ -39,12 +38,12 @@ export function issueCertificates(
   if (!cluster.tls) return undefined;
   const { component, identities, validity, options } = cluster;
   const name = `${cluster.name}-certificates`;
+  const identity = { token, rotation: validity.rotation };
   const settings = {
     MEMBERS: identities.apply((all) =>
       all.map(({ memberName, address }) => `${memberName} ${address}`).join("\n"),
     ),
-    TOKEN: token,
-    ROTATION: validity.rotation,
+    ...EtcdCertificatesRecord.write(identity),
     DAYS: validity.days.apply(String),
   };
   const warned = warnOfExpiry(cluster, name, settings);
@@ -56,11 +55,18 @@ export function issueCertificates(
       script: new URL("certificates.sh", import.meta.url),
       variables: {
         ...settings,
-        DISCARDED: warned.then(() => checkClocks(name, settings, readClocks, component)),
-        KEEPS_CA: mustKeepCa(cluster, name),
+        ...EtcdCertificatesRecord.write({
+          ...identity,
+          discarded: warned.then(() => checkClocks(name, settings, readClocks, component)),
+          keepsCa: mustKeepCa(cluster, name),
+        }),
       },
-      identity: ["TOKEN"],
-      determinedBy: ["MEMBERS", "ROTATION", "DAYS", "DISCARDED"],
+      identity: EtcdCertificatesRecord.variables("token"),
+      determinedBy: [
+        "MEMBERS",
+        "DAYS",
+        ...EtcdCertificatesRecord.variables("rotation", "discarded"),
+      ],
       expected: "(settings|former|ca|next|client|member)( [A-Za-z0-9+/=._-]+)+",
       secretOutput: true,
       previousOutput: true,
@@ -82,7 +88,7 @@ export function issueCertificates(
 }
 
 /** The variables of certificates.sh whose change renews every certificate. */
-const RENEWING = ["TOKEN", "ROTATION", "DAYS"];
+const RENEWING = ["DAYS", ...EtcdCertificatesRecord.variables("token", "rotation")];
 
 /**
  * Warns if this update keeps certificates that expire soon. The certificates come from the Pulumi
@@ -98,7 +104,7 @@ async function warnOfExpiry(
   const keepsCertificates = await variablesUnchanged(last, RENEWING, settings);
   if (!keepsCertificates) return;
   // A member's certificate is issued with the client's certificate or later, so never expires first.
-  const { client } = readCertificates(recordedOutput(last.stdout ?? ""));
+  const { client } = readCertificates(last.output ?? "");
   const rotate = isLab()
     ? "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay"
     : "set rotation of the EtcdCluster to a new value";
@@ -121,11 +127,11 @@ async function checkClocks(
   cluster: pulumi.Resource | undefined,
 ): Promise<string> {
   const last = await lastRunOf(name, { kind: "local" }, cluster);
-  const printed = unframed(last?.stdout) ?? "";
+  const printed = last?.output ?? "";
   // DISCARDED lists the serial numbers of the certificates to replace. Keep its previous value even
   // after the replacement, because clearing the variable would make the next update run
   // certificates.sh again.
-  const discardedBefore = parseAssignments(last?.stdin ?? "").DISCARDED ?? "";
+  const discardedBefore = EtcdCertificatesRecord.read(last)?.discarded ?? "";
   const hasSameSettings =
     last !== undefined && (await variablesUnchanged(last, Object.keys(settings), settings));
   if (hasSameSettings && serialsNotValidYet(printed, nowSec(), []).length === 0)

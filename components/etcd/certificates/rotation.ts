@@ -1,13 +1,11 @@
-import { lastRunOf, recordedVariables } from "../../host/access/lastRun.ts";
+import { lastRunOf } from "../../host/access/lastRun.ts";
 import { isGone } from "../../host/machines/host.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { recordedOutput } from "../../internal/shell/frame.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { EtcdCertificatesRecord, EtcdMemberRecord } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
 import { readCertificates } from "./certificateText.ts";
-
-type Variables = Readonly<Record<string, string>>;
 
 /**
  * Returns the variable KEEPS_CA of certificates.sh. A member trusts the CA of one rotation ahead,
@@ -16,14 +14,16 @@ type Variables = Readonly<Record<string, string>>;
 export async function mustKeepCa(cluster: Cluster, stepName: string): Promise<string> {
   const { component, name, members, validity } = cluster;
   const last = await lastRunOf(stepName, { kind: "local" }, component);
-  if (!last) return "";
-  const { ROTATION, TOKEN, KEEPS_CA = "" } = parseAssignments(last.stdin ?? "");
+  const recorded = EtcdCertificatesRecord.read(last);
+  if (!recorded) return "";
   // Another value would make the next update run certificates.sh again.
-  if ((await valueIfKnown(validity.rotation)) === ROTATION) return KEEPS_CA;
+  if ((await valueIfKnown(validity.rotation)) === recorded.rotation) return recorded.keepsCa;
 
   const living = members.filter(({ host }) => !isGone(host)).map(({ memberName }) => memberName);
-  const runs = (await recordedVariables()).filter((run) => run.TOKEN === TOKEN);
-  const { ca } = readCertificates(recordedOutput(last.stdout ?? ""));
+  const runs = EtcdMemberRecord.readAll(await recordedState()).filter(
+    ({ token }) => token === recorded.token,
+  );
+  const { ca } = readCertificates(last?.output ?? "");
   const behind = membersWithout(ca, runs).filter((memberName) => living.includes(memberName));
   if (behind.length === 0) return "";
   await logWarning(
@@ -35,7 +35,8 @@ export async function mustKeepCa(cluster: Cluster, stepName: string): Promise<st
 }
 
 /** Returns the names of the members whose last recorded run trusts other CAs than `trusted`. */
-export const membersWithout = (trusted: string, runs: readonly Variables[]): string[] =>
-  runs
-    .filter(({ PEER_PORT, CA }) => PEER_PORT !== undefined && CA && CA !== trusted)
-    .map(({ NAME = "" }) => NAME);
+export const membersWithout = (
+  trusted: string,
+  runs: readonly Pick<EtcdMemberRecord, "memberName" | "ca">[],
+): string[] =>
+  runs.filter(({ ca }) => ca !== "" && ca !== trusted).map(({ memberName }) => memberName);

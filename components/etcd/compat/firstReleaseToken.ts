@@ -1,6 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { recordedOfType } from "../../internal/pulumi/recorded.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { isStepOf, REMOTE_COMMAND, stepNameOf } from "../../internal/state/resource.ts";
+import { scriptRunOf } from "../../internal/state/scriptRun.ts";
 import { prefixOfToken } from "../args/settings.ts";
 
 // Needed by: Pulumi states created by dockernet's first 0.1.0 release (commit 81c5658).
@@ -14,12 +16,13 @@ export async function firstReleaseEtcdToken(
   name: string,
   prefix: pulumi.Input<string>,
 ): Promise<string> {
-  const scripts = await recordedOfType<{ readonly stdout: string }>("command:remote:Command");
-  const urnSuffix = `EtcdCluster$dockernet:index:HostScript$command:remote:Command::${name}-creation`;
-  const creation = scripts.find(
-    ({ urn }) => urn.endsWith(urnSuffix) || urn.includes(`${urnSuffix}@`),
+  const creation = (await recordedState()).find(
+    (each) =>
+      each.type === REMOTE_COMMAND &&
+      isStepOf("EtcdCluster", each) &&
+      stepNameOf(each) === `${name}-creation`,
   );
-  const token = creation?.stdout?.trim();
+  const token = creation && scriptRunOf(creation).output?.trim();
   if (token === undefined) return "";
   return prefixOfToken(token) === (await valueIfKnown(prefix)) ? token : "";
 }

@@ -3,7 +3,9 @@ import { vmSerialOf } from "../../host/access/vm.ts";
 import { HostScript } from "../../host/HostScript.ts";
 import { labRecoverCommand } from "../../internal/pulumi/commandLines.ts";
 import { logInfo, logWarning } from "../../internal/pulumi/log.ts";
-import { recordedAs } from "../../internal/pulumi/recorded.ts";
+import { recordedAs } from "../../internal/state/fromSdk.ts";
+import { EtcdQuorumRecord } from "../../internal/state/records/etcd.ts";
+import { OwnerRecord } from "../../internal/state/records/script.ts";
 import { evenSizeWarning, memberLine, quorumText } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import type { EtcdMember } from "../EtcdMember.ts";
@@ -24,8 +26,8 @@ export function waitForQuorum(
   const starts = pulumi.all(members.map(({ started }) => started));
   const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
   const serials = pulumi.all(cluster.members.map(({ host }) => vmSerialOf(host)));
+  const memberLines = livingIdentities.apply((all) => all.map(memberLine));
   const rerunTriggers = {
-    ROSTER: rosterDigest,
     STARTED: starts.apply((lines) => lines.join("")),
     REPAIRS: repairCounts.then((counts) => counts.join(" ")),
     MACHINES: serials.apply((all) => all.join(" ")),
@@ -37,10 +39,9 @@ export function waitForQuorum(
       script: new URL("../scripts/quorum.sh", import.meta.url),
       variables: {
         NAME: firstLivingMember.memberName,
-        PEERS: livingIdentities.apply((all) => all.map(memberLine).join("\n")),
-        TOKEN: token,
+        ...EtcdQuorumRecord.write({ token, rosterDigest, members: memberLines }),
         SUPERVISOR: cluster.supervisor,
-        OWNER: cluster.owner,
+        ...OwnerRecord.write({ owner: cluster.owner }),
         LAB_RECOVER: labRecoverCommand(),
         CHOSEN: chosen,
         SLOWNESS: slownessVariable(cluster),

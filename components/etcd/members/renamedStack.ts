@@ -1,11 +1,9 @@
 import { renamedStackProblem } from "../../container/volume/renamedStack.ts";
-import type { LastRun } from "../../host/access/lastRun.ts";
 import { stepIdOf } from "../../host/script/step.ts";
 import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
-import { recordedChild } from "../../internal/pulumi/recorded.ts";
 import { possibleUrns, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { recordedOutput } from "../../internal/shell/frame.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
+import { EtcdRosterRecord } from "../../internal/state/records/etcd.ts";
 import { ownerOf } from "../../internal/util/identity.ts";
 import { prefixOfToken } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
@@ -19,7 +17,7 @@ export async function refuseRenamedPrefix({
   tokenPrefix,
 }: Cluster): Promise<void> {
   const urns = await possibleUrns(component);
-  const roster = await recordedChild<LastRun>(urns, "command:local:Command", "-roster");
+  const roster = EtcdRosterRecord.read(await lastRunOfChild(urns, "-roster"));
   const prefix = await valueIfKnown(tokenPrefix);
   const problem = roster && prefix && renamedPrefixProblem(name, roster, prefix);
   if (problem) throw refusal(problem, component);
@@ -28,12 +26,11 @@ export async function refuseRenamedPrefix({
 /** `roster` is the last run of the roster's step, which runs again in a renamed stack. */
 export function renamedPrefixProblem(
   name: string,
-  { stdin = "", stdout = "" }: Omit<LastRun, "urn">,
+  { stepId, text }: Pick<EtcdRosterRecord, "stepId" | "text">,
   prefix: string,
 ): string | undefined {
-  const { STEP } = parseAssignments(stdin);
-  if (STEP === stepIdOf(`${name}-roster`, RECORD)) return undefined;
-  const formerPrefix = prefixOfToken(readRoster(recordedOutput(stdout)).token);
+  if (stepId === stepIdOf(`${name}-roster`, RECORD)) return undefined;
+  const formerPrefix = prefixOfToken(readRoster(text).token);
   const change = {
     formerOwner: undefined,
     owner: ownerOf(ownIdentity()),

@@ -6,6 +6,7 @@ import { upCommand } from "../../internal/pulumi/commandLines.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { EtcdRosterRecord } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
 import { guardLastCopy } from "./lastCopy.ts";
 import { digestOfRoster, type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
@@ -48,7 +49,7 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
   );
   const expected =
     "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}";
-  const variables = { TEXT: text };
+  const variables = EtcdRosterRecord.write({ text });
   const { stdout } = new HostScript(
     `${name}-roster`,
     { script: RECORD, variables, expected },
@@ -117,4 +118,4 @@ function hostIdOf(host: Host): pulumi.Output<string> {
 }
 
 const isCurrent = (last: RecordedRoster, settings: RosterSettings): boolean =>
-  !last.isOfEarlierRelease && rosterText({ ...last, ...settings }) === rosterText(last);
+  !last.isUnproven && rosterText({ ...last, ...settings }) === rosterText(last);

@@ -1,10 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { LastRun } from "../../host/access/lastRun.ts";
 import { HostScript } from "../../host/HostScript.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
-import { recordedChild } from "../../internal/pulumi/recorded.ts";
 import { possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { recordedOutput } from "../../internal/shell/frame.ts";
+import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 import { prefixOfToken } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import { firstReleaseEtcdToken } from "../compat/firstReleaseToken.ts";
@@ -42,9 +40,9 @@ export function createToken(cluster: Cluster): pulumi.Output<string> {
 export async function keptToken(cluster: Cluster): Promise<string | undefined> {
   const { component, name, tokenPrefix } = cluster;
   const urns = await possibleUrns(component);
-  const step = await recordedChild<LastRun>(urns, "command:local:Command", "-creation");
-  if (!step?.stdout) return (await firstReleaseEtcdToken(name, tokenPrefix)) || undefined;
-  const token = recordedOutput(step.stdout).trim();
+  const step = await lastRunOfChild(urns, "-creation");
+  if (!step?.output) return (await firstReleaseEtcdToken(name, tokenPrefix)) || undefined;
+  const token = step.output.trim();
   const prefix = await valueIfKnown(tokenPrefix);
   return prefix === undefined || prefix === prefixOfToken(token) ? token : undefined;
 }

@@ -1,8 +1,9 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { recordedAs } from "../../internal/pulumi/recorded.ts";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
-import { DOCKER_PROVIDER, type Machine, machineOf } from "../machines/recorded.ts";
-import type { LastRun } from "./lastRun.ts";
+import { storedAs } from "../../internal/state/fromSdk.ts";
+import { DOCKER_PROVIDER } from "../../internal/state/resource.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
+import { type Machine, machineOf } from "../machines/recorded.ts";
 
 // Pulumi knows a machine by its `identity`, or else by its SSH address. A new value replaces
 // everything on the machine, although the host key may show that the machine is the same.
@@ -39,14 +40,14 @@ export const RESOURCE_ADVICE =
   "If this program creates the VM, add the VM's resource to the host, beside connection:\n  resource: VM,";
 
 /** Returns the machine on which a script has last run. */
-export const machineOfRun = (last: LastRun | undefined): Machine | undefined =>
-  last && machineOf({ urn: last.urn, outputs: last });
+export const machineOfRun = (last: ScriptRun | undefined): Machine | undefined =>
+  last && machineOf(last);
 
 /** Reads the machine of a `RemoteEngine` from the settings of its Docker provider in the state. */
 export async function recordedMachineOfEngine(
   name: string,
   engine: pulumi.Resource | undefined,
 ): Promise<Machine | undefined> {
-  const provider = await recordedAs<object>(DOCKER_PROVIDER, name, engine);
-  return provider && machineOf({ urn: provider.urn, outputs: provider });
+  const provider = await storedAs(DOCKER_PROVIDER, name, engine);
+  return provider && machineOf(provider);
 }

@@ -1,26 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  type RecordedResource,
-  recordedAs,
-  recordedOfType,
-} from "../../internal/pulumi/recorded.ts";
-import { perRun, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { recordedOutput } from "../../internal/shell/frame.ts";
-import { assignments, parseAssignments } from "../../internal/shell/scriptText.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { storedAs } from "../../internal/state/fromSdk.ts";
+import { LOCAL_COMMAND, REMOTE_COMMAND } from "../../internal/state/resource.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
+import { hasValue, scriptRunOf } from "../../internal/state/scriptRun.ts";
 import type { Host } from "../machines/host.ts";
-import type { Login } from "../machines/recordedLogin.ts";
-
-interface Outputs {
-  /** The text sent to the shell: the variable assignments, followed by the script. */
-  readonly stdin: string;
-  readonly stdout: string;
-  readonly update: string;
-  readonly triggers: readonly unknown[];
-  readonly connection: Login;
-}
-
-/** A script's last successful run, as recorded in the Pulumi state. */
-export type LastRun = RecordedResource<Outputs>;
 
 export type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 
@@ -28,39 +12,34 @@ export type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 export const resourceNameOf = (name: string, host: Host): string =>
   host.kind === "ssh" && host.name !== undefined ? `${name}@${host.name}` : name;
 
-export const lastRunOf = (
+export async function lastRunOf(
   name: string,
   host: Host,
   parent?: pulumi.Resource,
-): Promise<LastRun | undefined> =>
-  recordedAs<Outputs>(
-    `command:${host.kind === "local" ? "local" : "remote"}:Command`,
-    name,
-    parent,
-  );
+): Promise<ScriptRun | undefined> {
+  const step = await storedAs(host.kind === "local" ? LOCAL_COMMAND : REMOTE_COMMAND, name, parent);
+  return step && scriptRunOf(step);
+}
 
 /**
  * Returns true if the named variables still have the values of the script's last run. A value that
  * is unknown in a preview counts as changed.
  */
 export async function variablesUnchanged(
-  { stdin = "" }: LastRun,
+  last: ScriptRun,
   names: readonly string[],
   variables: Variables,
 ): Promise<boolean> {
   const comparisons = names.map(async (name) => {
     const value = variables[name] === undefined ? "" : await valueIfKnown(variables[name]);
-    // The last run may be from an earlier release without this variable, so treat a missing
-    // variable as empty.
-    if (value === "" && !`\n${stdin}`.includes(`\n${name}='`)) return true;
-    return value !== undefined && `\n${stdin}`.includes(`\n${assignments({ [name]: value })}\n`);
+    return value !== undefined && hasValue(last, name, value);
   });
   return !(await Promise.all(comparisons)).includes(false);
 }
 
 interface PredictionInputs {
   readonly command: pulumi.CustomResource;
-  readonly lastRun: Promise<LastRun | undefined>;
+  readonly lastRun: Promise<ScriptRun | undefined>;
   readonly variables: Variables;
   readonly determinedBy: readonly string[];
   /**
@@ -87,10 +66,10 @@ export function predictedOutput(
       valueIfKnown(printed),
       valueIfKnown(command.id),
     ]);
-    if (output !== undefined || id === undefined || last?.stdout === undefined || (await isLost))
+    if (output !== undefined || id === undefined || last?.output === undefined || (await isLost))
       return undefined;
     if (!(await variablesUnchanged(last, determinedBy, variables))) return undefined;
-    return recordedOutput(last.stdout);
+    return last.output;
   };
   return pulumi
     .all([command.urn, predict(), pulumi.isSecret(printed)])
@@ -99,10 +78,3 @@ export function predictedOutput(
       return isSecret ? pulumi.secret(text) : pulumi.output(text);
     });
 }
-
-/** Returns the variables of the last successful run of each script in the stack. */
-export const recordedVariables = perRun(async (): Promise<Record<string, string>[]> => {
-  const types = ["command:local:Command", "command:remote:Command"];
-  const runs = await Promise.all(types.map((type) => recordedOfType<LastRun>(type)));
-  return runs.flat().map(({ stdin }) => parseAssignments(stdin ?? ""));
-});

@@ -1,5 +1,7 @@
-import { recordedState } from "../../internal/pulumi/recorded.ts";
-import { isScriptOf, membersListedBy, stepNameOf, swarmLeaversIn } from "../machines/clusters.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { EtcdQuorumRecord } from "../../internal/state/records/etcd.ts";
+import { swarmLeaversIn } from "../../internal/state/records/swarm.ts";
+import { isStepOf, stepNameOf } from "../../internal/state/resource.ts";
 import { machineOf } from "../machines/recorded.ts";
 import { refuseIfDead } from "./refusals.ts";
 
@@ -22,7 +24,8 @@ export async function refuseDeadEtcdLeavers(
   const quorums = (await recordedState()).filter(
     (each) => stepNameOf(each) === `${cluster}-quorum`,
   );
-  const leavers = quorums.flatMap(membersListedBy).filter((name) => !staying.includes(name));
+  const members = EtcdQuorumRecord.readAll(quorums).flatMap((quorum) => quorum.members);
+  const leavers = members.filter((name) => !staying.includes(name));
   if (quorums.length === 1) await refuseDead("EtcdMember", cluster, leavers);
 }
 
@@ -33,7 +36,7 @@ async function refuseDead(
 ): Promise<void> {
   const steps = leavers.map((name) => `${cluster}-${name}`);
   const machines = (await recordedState())
-    .filter((each) => steps.includes(stepNameOf(each)) && isScriptOf(component, each))
+    .filter((each) => steps.includes(stepNameOf(each)) && isStepOf(component, each))
     .flatMap((each) => machineOf(each) ?? []);
   // A host that Pulumi manages has no identity, and takes its scripts along.
   await Promise.all(machines.filter(({ identity }) => identity !== undefined).map(refuseIfDead));

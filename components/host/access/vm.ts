@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { deletingLastIf } from "../../internal/pulumi/deletingLast.ts";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
+import { VmRecord } from "../../internal/state/records/vm.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import type { Host, SshHost } from "../machines/host.ts";
-import { serialIn, storageSerialIn } from "../machines/vmVariables.ts";
-import type { LastRun, Variables } from "./lastRun.ts";
+import type { Variables } from "./lastRun.ts";
 import { hasReplaced, type Identity, identifyStorage, identifyVm } from "./serials/identify.ts";
 
 // Relates scripts and engines to the VM that the program has created for their host.
@@ -60,19 +60,17 @@ export function previewableOnNewVm(host: Host | undefined): pulumi.CustomResourc
   return deletingLastIf(() => awaitsItsVm(host));
 }
 
-/** host/script/machine.sh describes these variables. */
 export function vmVariables(host: Host, holder: Holder | undefined): Variables {
   const vm = vmHolderOf(host);
   if (!vm || !holder) return {};
-  return {
-    MACHINE: vm.resource.id,
-    dockernet_machine: serialOf(vm),
-    dockernet_token: fieldOf(vm, "token"),
-    ...(holder.kind === "storage" && {
-      STORAGE: holder.resource.id,
-      dockernet_storage: serialOf(holder),
-    }),
-  };
+  const storage = holder.kind === "storage" ? holder : undefined;
+  return VmRecord.write({
+    id: vm.resource.id,
+    serial: serialOf(vm),
+    token: fieldOf(vm, "token"),
+    storageId: storage?.resource.id,
+    storageSerial: storage && serialOf(storage),
+  });
 }
 
 /**
@@ -86,19 +84,18 @@ export type Whereabouts = "here" | "on replaced VM" | "on former host";
 export async function whereaboutsOf(
   host: Host,
   holder: Holder | undefined,
-  last: LastRun | undefined,
+  last: ScriptRun | undefined,
 ): Promise<Whereabouts> {
   if (host.kind === "local" || !holder || !last) return "here";
-  const recorded = parseAssignments(last.stdin ?? "");
-  const vmSerial = serialIn(recorded);
-  if (vmSerial === undefined) return whereaboutsByLogin(host, last);
-  const former = holder.kind === "vm" ? vmSerial : storageSerialIn(recorded);
+  const vm = VmRecord.read(last);
+  if (!vm) return whereaboutsByLogin(host, last);
+  const former = holder.kind === "vm" ? vm.serial : vm.storageSerial;
   const isReplaced = former !== undefined && hasReplaced(await holder.identity, former);
   return isReplaced ? "on replaced VM" : "here";
 }
 
 /** Judges a host that has got its `resource` since the last run. A new VM may get the same key. */
-async function whereaboutsByLogin(host: SshHost, last: LastRun): Promise<Whereabouts> {
+async function whereaboutsByLogin(host: SshHost, last: ScriptRun): Promise<Whereabouts> {
   const { connection: recorded } = last;
   const address = await valueIfKnown(host.connection.host);
   if (!recorded || address === recorded.host) return "here";

@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { recordedAs, recordedOfType, recordedState } from "../../internal/pulumi/recorded.ts";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { recordedState, storedAs } from "../../internal/state/fromSdk.ts";
+import type { RemoteEngineRecord } from "../../internal/state/records/vm.ts";
+import { REMOTE_ENGINE, remoteEngineRecordOf } from "../../internal/state/records/vm.ts";
 import { recordedMachineOfEngine } from "../access/identity.ts";
 import { hasReplaced, type Identity } from "../access/serials/identify.ts";
-import { REMOTE_ENGINE, type RecordedEngine, serialOfEngine } from "../access/serials/record.ts";
 import type { SshHost } from "../machines/host.ts";
 import { machineOf, resourcesOn } from "../machines/recorded.ts";
 
@@ -24,7 +25,7 @@ interface EngineRecord {
 }
 
 export async function engineRecordOf(onVm: EngineOnVm, vm: Identity): Promise<EngineRecord> {
-  const recorded: Partial<RecordedEngine> = (await recordedEngine(onVm, vm)) ?? {};
+  const recorded = await recordedEngine(onVm, vm);
   const isSecret = await pulumi.isSecret(pulumi.output(onVm.plainTrigger));
   const guarded = <T>(value: T) => (isSecret ? pulumi.secret(value) : pulumi.output(value));
   const kept = await keptTrigger(onVm, vm, recorded);
@@ -35,7 +36,7 @@ export async function engineRecordOf(onVm: EngineOnVm, vm: Identity): Promise<En
   const isReached = !vm.isSkipped && vm.boot?.hasAnswered !== false;
   const outputs = isReached
     ? { vmSerial: vm.serial, vmTrigger: trigger }
-    : { vmSerial: serialOfEngine(recorded), vmTrigger: guarded(recorded.vmTrigger) };
+    : { vmSerial: recorded.vmSerial, vmTrigger: guarded(recorded.vmTrigger) };
   return { trigger, outputs };
 }
 
@@ -43,26 +44,29 @@ export async function engineRecordOf(onVm: EngineOnVm, vm: Identity): Promise<En
 async function keptTrigger(
   onVm: EngineOnVm,
   vm: Identity,
-  recorded: Partial<RecordedEngine>,
+  recorded: RemoteEngineRecord,
 ): Promise<string | undefined> {
-  const formerSerial = serialOfEngine(recorded);
+  const formerSerial = recorded.vmSerial;
   if (formerSerial !== undefined)
     return hasReplaced(vm, formerSerial) ? undefined : recorded.vmTrigger;
   return vm.serial === undefined ? undefined : firstTrigger(onVm, recorded.vmTrigger);
 }
 
 /** A renamed engine is found by its VM. */
-async function recordedEngine({ name, parent }: EngineOnVm, { serial }: Identity) {
-  const all = await recordedOfType<RecordedEngine>(REMOTE_ENGINE);
-  return (
-    (await recordedAs<RecordedEngine>(REMOTE_ENGINE, name, parent)) ??
-    all.find((each) => serial !== undefined && serialOfEngine(each) === serial)
-  );
+async function recordedEngine(
+  { name, parent }: EngineOnVm,
+  { serial }: Identity,
+): Promise<RemoteEngineRecord> {
+  const named = await storedAs(REMOTE_ENGINE, name, parent);
+  if (named) return remoteEngineRecordOf(named);
+  const engines = (await recordedState()).filter(({ type }) => type === REMOTE_ENGINE);
+  const records = engines.map(remoteEngineRecordOf);
+  return records.find(({ vmSerial }) => serial !== undefined && vmSerial === serial) ?? {};
 }
 
 /**
  * A host that gets its `resource` keeps its trigger, even if `resource` takes the place of
- * `identity`. In a state of 1.4.0, only the host's scripts have recorded that identity.
+ * `identity`. If the engine has recorded no trigger, the host's scripts have that identity.
  */
 async function firstTrigger(
   { name, engine, host, plainTrigger }: EngineOnVm,

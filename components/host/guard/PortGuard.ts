@@ -5,12 +5,14 @@ import { noteHarmless } from "../../internal/pulumi/independent.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
 import { declareChildrenAsync, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { parseAssignments, readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
+import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
+import { GuardRecord } from "../../internal/state/records/host.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { ownerOf } from "../../internal/util/identity.ts";
 import { PORTS } from "../../internal/util/ports.ts";
 import { isPublic } from "../../internal/util/ranges.ts";
-import { type LastRun, lastRunOf, resourceNameOf } from "../access/lastRun.ts";
+import { lastRunOf, resourceNameOf } from "../access/lastRun.ts";
 import { peersProblem } from "../docker/peers.ts";
 import { type Host, HostScript } from "../HostScript.ts";
 import { isGone } from "../machines/host.ts";
@@ -58,16 +60,18 @@ export class PortGuard extends pulumi.ComponentResource {
           host,
           script: new URL("guard.sh", import.meta.url),
           variables: {
-            NAME: claim.name,
-            OWNER: ownerOf(ownIdentity()),
+            ...GuardRecord.write({
+              claimName: claim.name,
+              owner: ownerOf(ownIdentity()),
+              addresses: own,
+              admitted,
+            }),
             KIND: kind,
             PORTS: dataPort.apply((port) => portsOf(kind, port).join(" ")),
-            ADDRESSES: own.apply((addresses) => addresses.join(" ")),
             MEMBERS: members.apply((addresses) => addresses.join(" ")),
-            ADMITTED: admitted.apply((lines) => lines.join("\n")),
             RESTORE,
           },
-          identity: ["NAME"],
+          identity: GuardRecord.variables("claimName"),
           overlaps: claim.isSuccessor,
           expected: "closed|until-reboot|(open|tried) .+",
         },
@@ -95,19 +99,19 @@ async function chooseClaim(
   admitted: pulumi.Output<string[]>,
 ): Promise<{ readonly name: string; readonly isSuccessor: boolean }> {
   const last = await lastRunOf(resourceNameOf(step, host), host, guard);
-  const { NAME, OWNER, ADMITTED = "" } = parseAssignments(last?.stdin ?? "");
+  const claim = GuardRecord.read(last);
   const firstName = digest(await valueIfKnown(guard.urn));
-  if (!last || NAME === undefined) return { name: firstName, isSuccessor: false };
+  if (!last || !claim) return { name: firstName, isSuccessor: false };
   const lines = await valueIfKnown(admitted);
-  let next = lines ? nextClaimName({ NAME, ADMITTED }, lines) : NAME;
+  let next = lines ? nextClaimName(claim, lines) : claim.claimName;
   // A new stack may take the former name of a renamed stack, and would then write the same claim.
-  if (OWNER !== ownerOf(ownIdentity())) next = firstName;
+  if (claim.owner !== ownerOf(ownIdentity())) next = firstName;
   // Pulumi would delete the former claim through the recorded login, which must still work.
-  const isSuccessor = next !== NAME && (await hasRecordedLogin(host, last));
-  return { name: isSuccessor ? next : NAME, isSuccessor };
+  const isSuccessor = next !== claim.claimName && (await hasRecordedLogin(host, last));
+  return { name: isSuccessor ? next : claim.claimName, isSuccessor };
 }
 
-async function hasRecordedLogin(host: Host, { connection: recorded }: LastRun): Promise<boolean> {
+async function hasRecordedLogin(host: Host, { connection: recorded }: ScriptRun): Promise<boolean> {
   if (host.kind === "local") return true;
   const login = await valueIfKnown(host.connection);
   const fields = ["host", "port", "user", "hostKey", "privateKey"] as const;

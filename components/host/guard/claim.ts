@@ -1,3 +1,4 @@
+import type { GuardRecord } from "../../internal/state/records/host.ts";
 import { isInside } from "../../internal/util/cidr.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { isPublic, NOT_PUBLIC } from "../../internal/util/ranges.ts";
@@ -21,18 +22,15 @@ export function admittedLines(own: readonly string[], members: readonly string[]
 export const admits = (lines: readonly string[], sender: string): boolean =>
   lines.some((line) => isInside(line.split(" ")[0] ?? "", sender));
 
-/** The variables of guard.sh that describe a step's claim on a host. */
-export interface Claim {
-  readonly NAME: string;
-  readonly ADMITTED: string;
-}
-
 /**
  * Returns the name for the next version of a claim. A departing member must stay admitted while it
  * is drained and demoted. A claim that admits less therefore gets a new name, and Pulumi deletes the
  * former claim at the end of the update.
  */
-export function nextClaimName(last: Claim, admitted: readonly string[]): string {
-  const admitsLess = last.ADMITTED.split("\n").some((line) => !admitted.includes(line));
-  return admitsLess ? digest(last.NAME) : last.NAME;
+export function nextClaimName(
+  last: Pick<GuardRecord, "claimName" | "admitted">,
+  admitted: readonly string[],
+): string {
+  const admitsLess = last.admitted.some((line) => !admitted.includes(line));
+  return admitsLess ? digest(last.claimName) : last.claimName;
 }

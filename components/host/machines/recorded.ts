@@ -1,21 +1,15 @@
 import { parseSshOptions } from "../../internal/shell/providerShell.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
-import { nameIn, typeIn } from "../../internal/util/urn.ts";
-import type { Login } from "./recordedLogin.ts";
-import { serialIn } from "./vmVariables.ts";
+import { StepIdRecord } from "../../internal/state/records/script.ts";
+import { VmRecord } from "../../internal/state/records/vm.ts";
+import type { StoredResource } from "../../internal/state/resource.ts";
+import { DOCKER_PROVIDER, hostNameOf, REMOTE_COMMAND } from "../../internal/state/resource.ts";
+import type { Login } from "../../internal/state/scriptRun.ts";
+import { scriptRunOf } from "../../internal/state/scriptRun.ts";
+import { typeIn } from "../../internal/util/urn.ts";
 
 // Reads from a Pulumi state which machine each resource dials. Both the Pulumi program and
 // `dockernet recover` use this file, so the two agree on what a machine is called.
-
-export const REMOTE_COMMAND = "command:remote:Command";
-export const DOCKER_PROVIDER = "pulumi:providers:docker";
-
-/** A resource of the state, with its secrets in plain text. */
-export interface Recorded {
-  readonly urn: string;
-  readonly outputs?: Readonly<Record<string, unknown>> | undefined;
-}
 
 /** The SSH server that a resource dials. */
 export interface Machine {
@@ -41,38 +35,32 @@ export const endpointOf = ({ address, port }: Machine): string => `${address}:${
 export const isSameMachine = (one: Machine, other: Machine): boolean =>
   one.hostKey === other.hostKey && endpointOf(one) === endpointOf(other);
 
-/** Returns the variables of a `HostScript`, and nothing for any other resource. */
-export const variablesOf = ({ outputs }: Recorded): Record<string, string> =>
-  parseAssignments(String(outputs?.stdin ?? ""));
-
 /** Returns the machine of a remote command, or of a Docker provider that uses SSH. */
-export function machineOf(resource: Recorded): Machine | undefined {
+export function machineOf(resource: StoredResource): Machine | undefined {
   const type = typeIn(resource.urn);
   if (type === REMOTE_COMMAND) return machineOfCommand(resource);
   return type === DOCKER_PROVIDER ? machineOfProvider(resource) : undefined;
 }
 
-function machineOfCommand(resource: Recorded): Machine | undefined {
-  const { connection, triggers, create } = resource.outputs ?? {};
-  const login = connection as Login | undefined;
+function machineOfCommand(resource: StoredResource): Machine | undefined {
+  const { connection: login, triggers = [], usesSudo } = scriptRunOf(resource);
   if (typeof login?.host !== "string") return undefined;
-  const variables = variablesOf(resource);
-  const { STEP, MACHINE } = variables;
+  const vm = VmRecord.read(resource);
   // The triggers of a host that Pulumi manages do not begin with the host's identity.
-  const [identity] = Array.isArray(triggers) && MACHINE === undefined ? triggers : [];
+  const identity = vm ? undefined : triggers[0];
   return {
     address: login.host,
     port: login.port ?? 22,
     hostKey: keyOf({ hostKey: login.hostKey ?? "" }),
-    name: STEP === undefined ? undefined : /@([^@]+)$/.exec(nameIn(resource.urn))?.[1],
+    name: StepIdRecord.read(resource) && hostNameOf(resource),
     identity: typeof identity === "string" ? identity : undefined,
-    vmId: MACHINE,
-    vmSerial: serialIn(variables),
-    access: { login, sudo: String(create).startsWith("sudo ") },
+    vmId: vm?.id,
+    vmSerial: vm?.serial,
+    access: { login, sudo: usesSudo },
   };
 }
 
-function machineOfProvider({ outputs }: Recorded): Machine | undefined {
+function machineOfProvider({ outputs }: StoredResource): Machine | undefined {
   const url = /^ssh:\/\/(?:(.+)@)?\[?([^@]+?)\]?(?::(\d+))?\/?$/.exec(String(outputs?.host));
   if (!url) return undefined;
   const [, user = "", address = "", port = 22] = url;
@@ -84,14 +72,14 @@ function machineOfProvider({ outputs }: Recorded): Machine | undefined {
 }
 
 /** Returns the resources that dial a machine. */
-export const resourcesOn = <R extends Recorded>(machine: Machine, state: readonly R[]): R[] =>
+export const resourcesOn = (machine: Machine, state: readonly StoredResource[]): StoredResource[] =>
   state.filter((resource) => {
     const dialled = machineOf(resource);
     return dialled !== undefined && isSameMachine(dialled, machine);
   });
 
 /** Returns the word by which messages and `recover --lost` name a machine. */
-export function nameOfMachine(machine: Machine, state: readonly Recorded[]): string {
+export function nameOfMachine(machine: Machine, state: readonly StoredResource[]): string {
   const names = resourcesOn(machine, state).map((resource) => machineOf(resource)?.name);
   return names.find(Boolean) ?? (machine.port === 22 ? machine.address : endpointOf(machine));
 }

@@ -1,13 +1,6 @@
-import type * as pulumi from "@pulumi/pulumi";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
 import type { PinnedLogin } from "../../internal/ssh/account.ts";
-import type { PinnedConnection } from "./host.ts";
-import { serialIn } from "./vmVariables.ts";
-
-/** An SSH connection as recorded in the Pulumi state, with plain values instead of outputs. */
-export type Login = pulumi.Unwrap<PinnedConnection> & {
-  readonly proxy?: pulumi.Unwrap<PinnedConnection>;
-};
+import { VmRecord } from "../../internal/state/records/vm.ts";
+import type { Login, ScriptRun } from "../../internal/state/scriptRun.ts";
 
 export type Surroundings = Pick<PinnedLogin, "agentSocket" | "slowness" | "vmSerial">;
 
@@ -31,11 +24,9 @@ export function loginOfConnection(login: Login, surroundings: Surroundings): Pin
 }
 
 /** Returns the login of a script's last run. */
-export function recordedLoginOf(
-  { connection: login, stdin = "" }: { readonly connection?: Login; readonly stdin?: string },
-  slowness = 1,
-): PinnedLogin | undefined {
-  const vmSerial = serialIn(parseAssignments(stdin));
+export function recordedLoginOf(run: ScriptRun, slowness = 1): PinnedLogin | undefined {
+  const { connection: login } = run;
+  const vmSerial = VmRecord.read(run)?.serial;
   const agentSocket = process.env.SSH_AUTH_SOCK;
   return login && loginOfConnection(login, { agentSocket, slowness, vmSerial });
 }

@@ -1,7 +1,10 @@
 import { readScript } from "../../internal/shell/scriptText.ts";
+import { EtcdMemberRecord } from "../../internal/state/records/etcd.ts";
+import { SwarmNodeRecord } from "../../internal/state/records/swarm.ts";
+import type { StoredResource } from "../../internal/state/resource.ts";
+import { DOCKER_PROVIDER } from "../../internal/state/resource.ts";
 import { typeIn } from "../../internal/util/urn.ts";
-import { etcdMemberOf, swarmNodeIdOf } from "./clusters.ts";
-import { DOCKER_PROVIDER, type Machine, type Recorded, resourcesOn } from "./recorded.ts";
+import { type Machine, resourcesOn } from "./recorded.ts";
 
 // A new host key alone does not prove another machine, because people rotate keys.
 
@@ -10,9 +13,11 @@ export const TRACES = readScript(new URL("traces.sh", import.meta.url));
 const DOCKER_OBJECTS = ["docker:index/container:Container", "docker:index/network:Network"];
 
 /** Returns ids of which the machine must show at least one. Plain scripts leave no such id. */
-export function expectedTraces(machine: Machine, state: readonly Recorded[]): string[] {
+export function expectedTraces(machine: Machine, state: readonly StoredResource[]): string[] {
   const own = resourcesOn(machine, state);
-  const traces = own.flatMap((each) => swarmNodeIdOf(each) ?? etcdMemberOf(each)?.token ?? []);
+  const traces = own.flatMap(
+    (each) => SwarmNodeRecord.read(each)?.id ?? EtcdMemberRecord.read(each)?.token ?? [],
+  );
   if (!own.some(({ urn }) => typeIn(urn) === DOCKER_PROVIDER)) return traces;
   // A program cannot read which provider a resource has.
   const objects = state.filter(({ urn }) => DOCKER_OBJECTS.includes(typeIn(urn)));

@@ -6,12 +6,13 @@ import {
   reportUnknown,
 } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { assignments, withoutComments } from "../../internal/shell/scriptText.ts";
-import type { LastRun } from "../access/lastRun.ts";
+import { withoutComments } from "../../internal/shell/scriptText.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
+import { hasText, textToProbe } from "../../internal/state/scriptRun.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 import { recordedLoginOf } from "../machines/recordedLogin.ts";
 import { maskProbeSecrets, type ProbeValues } from "./masking.ts";
-import { type DriftProbeAnswer, PROBE_MARK, type ProbeTarget, runDriftProbe } from "./probe.ts";
+import { type DriftProbeAnswer, type ProbeTarget, runDriftProbe } from "./probe.ts";
 
 // A drift probe runs a script with the text, variables and SSH login that are recorded in the
 // Pulumi state. A probe therefore waits for no other resource, and all probes of a host start
@@ -45,7 +46,7 @@ interface Script {
   readonly host: Host;
   /** The remote host that the script's drift probe inspects; undefined for the workstation. */
   readonly subject: SshHost | undefined;
-  readonly last: LastRun | undefined;
+  readonly last: ScriptRun | undefined;
   readonly stdin: pulumi.Output<string>;
   readonly isProbed: boolean;
   /**
@@ -54,7 +55,7 @@ interface Script {
    */
   readonly hasExisted: Promise<boolean>;
   /** Returns the secrets to mask in the message of the script's drift probe. */
-  readonly secretsIn: (last: LastRun) => Promise<ProbeValues>;
+  readonly secretsIn: (last: ScriptRun) => Promise<ProbeValues>;
 }
 
 export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
@@ -67,10 +68,11 @@ export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
 export async function assessDrift(script: Script): Promise<DriftAssessment> {
   const { host, subject, last, stdin, isProbed, hasExisted, secretsIn } = script;
   if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
-  const shouldProbe = isProbed && probesOn() && last.stdin?.includes(PROBE_MARK);
-  const probe = shouldProbe
-    ? beginProbe(await probeTargetOf(host, subject, last), last)
-    : undefined;
+  const recordedText = isProbed && probesOn() ? textToProbe(last) : undefined;
+  const probe =
+    recordedText === undefined
+      ? undefined
+      : beginProbe(await probeTargetOf(host, subject, last), recordedText);
   try {
     // Also wait for the host's address. If Pulumi manages the host, the address becomes known only
     // once the host is ready.
@@ -78,7 +80,7 @@ export async function assessDrift(script: Script): Promise<DriftAssessment> {
       valueIfKnown(stdin),
       host.kind === "ssh" && valueIfKnown(host.connection.host),
     ]);
-    const isChanged = text !== last.stdin;
+    const isChanged = !hasText(last, text);
     // The probe has dialled the recorded address, where a host that has moved does not answer.
     const hasMoved = typeof address === "string" && address !== last.connection?.host;
     const runsAnyway = hasMoved || (isChanged && !pulumi.runtime.isDryRun());
@@ -86,12 +88,11 @@ export async function assessDrift(script: Script): Promise<DriftAssessment> {
     if (answer && "reason" in answer) {
       answer = { ...answer, reason: maskProbeSecrets(answer.reason, await secretsIn(last)) };
     }
-    const earlierRepairs = Number(/ update (\d+)$/.exec(last.update ?? "")?.[1] ?? 0);
     const newRepairs = isDrift(answer) ? 1 : 0;
     return {
       isChanged,
       answer,
-      repairs: isChanged ? Number(await hasExisted) : earlierRepairs + newRepairs,
+      repairs: isChanged ? Number(await hasExisted) : last.repairs + newRepairs,
     };
   } finally {
     probe?.withdraw();
@@ -101,7 +102,7 @@ export async function assessDrift(script: Script): Promise<DriftAssessment> {
 async function probeTargetOf(
   host: Host,
   subject: SshHost | undefined,
-  last: LastRun,
+  last: ScriptRun,
 ): Promise<ProbeTarget> {
   const slowness = (await valueIfKnown(subject?.slowness)) ?? 1;
   const place = { name: subject?.name, slowness };
@@ -114,8 +115,8 @@ async function probeTargetOf(
  * scripts have run in the meantime, `latest` probes again, because one of those scripts may have
  * started a host that was off.
  */
-function beginProbe(place: ProbeTarget, { stdin, stdout = "" }: LastRun) {
-  const question = { place, script: `${assignments({ PULUMI_COMMAND_STDOUT: stdout })}\n${stdin}` };
+function beginProbe(place: ProbeTarget, script: string) {
+  const question = { place, script };
   const { changes } = probeRunState();
   const first = runDriftProbe(question);
   return {

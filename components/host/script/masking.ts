@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { recordedOutput } from "../../internal/shell/frame.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { SecretsRecord } from "../../internal/state/records/script.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
+import { LAST_OUTPUT, valuesOf } from "../../internal/state/scriptRun.ts";
 import { maskParts, partsOf } from "../../internal/util/mask.ts";
-import type { LastRun, Variables } from "../access/lastRun.ts";
+import type { Variables } from "../access/lastRun.ts";
 
 // Masks secrets in the messages of drift probes. Pulumi's own masking is not enough: it covers only
 // the secrets in the stack's configuration, and only where a message contains the whole secret.
@@ -14,15 +15,6 @@ export interface ProbeValues {
   readonly publicValues?: readonly string[];
 }
 
-/** The variable in which a drift probe gets the script's recorded output. */
-const OUTPUT = "PULUMI_COMMAND_STDOUT";
-/**
- * The variable that lists the names of a script's secrets. The Pulumi state has all variables in
- * one text, and so cannot show which variables are secret.
- */
-const SECRET_NAMES = "dockernet_secrets";
-
-const recordedVariablesOf = (last: LastRun | undefined) => parseAssignments(last?.stdin ?? "");
 const isSecretNow = (value: pulumi.Input<string> | undefined): Promise<boolean> =>
   pulumi.isSecret(pulumi.output(value));
 
@@ -30,29 +22,28 @@ const isSecretNow = (value: pulumi.Input<string> | undefined): Promise<boolean> 
 export function withSecretNames(
   variables: Variables,
   secretOutput: boolean,
-  lastRun: Promise<LastRun | undefined>,
+  lastRun: Promise<ScriptRun | undefined>,
 ): Variables {
   const names = lastRun.then((last) => secretNamesOf(last, variables, secretOutput));
-  return { ...variables, [SECRET_NAMES]: names };
+  return { ...variables, ...SecretsRecord.write({ names }) };
 }
 
 async function secretNamesOf(
-  last: LastRun | undefined,
+  last: ScriptRun | undefined,
   variables: Variables,
   secretOutput: boolean,
-): Promise<string> {
-  const recorded = recordedVariablesOf(last);
-  const formerNames = recorded[SECRET_NAMES]?.split(" ") ?? [];
+): Promise<string[]> {
+  const formerSecrets = last ? valuesOf(last).filter(({ wasSecret }) => wasSecret) : [];
   const perVariable = Object.entries(variables).map(async ([name, value]) => {
     // A preview lacks the secrecy that a value gets from a gate (gatedExceptInPreview), and must
     // not show a change for that.
-    const staysSecret =
-      formerNames.includes(name) && (await valueIfKnown(value)) === recorded[name];
+    const former = formerSecrets.find(({ variable }) => variable === name);
+    const staysSecret = former !== undefined && (await valueIfKnown(value)) === former.value;
     return staysSecret || (await isSecretNow(value)) ? [name] : [];
   });
   const names = (await Promise.all(perVariable)).flat();
-  if (secretOutput) names.push(OUTPUT);
-  return names.sort().join(" ");
+  if (secretOutput) names.push(LAST_OUTPUT);
+  return names.sort();
 }
 
 /**
@@ -60,27 +51,24 @@ async function secretNamesOf(
  * recorded in the Pulumi state, and an interrupted update may have left new values on the host.
  */
 export async function secretsOf(
-  last: LastRun,
+  last: ScriptRun,
   variables: Variables,
   secretOutput: boolean,
 ): Promise<ProbeValues> {
-  const { [SECRET_NAMES]: listed, ...recorded } = recordedVariablesOf(last);
-  const formerNames = listed?.split(" ");
   const secrets: string[] = [];
   const publicValues: string[] = [];
-  for (const [name, value] of Object.entries(recorded)) {
-    // Older releases listed no names, so any value that has changed may have been a secret.
-    const wasSecret =
-      formerNames?.includes(name) ?? (await valueIfKnown(variables[name])) !== value;
-    if (wasSecret || (await isSecretNow(variables[name]))) secrets.push(value);
+  for (const { variable, value, wasSecret } of valuesOf(last)) {
+    // Without a list of the secrets, any value that has changed may have been a secret.
+    const mustMask = wasSecret ?? (await valueIfKnown(variables[variable])) !== value;
+    if (mustMask || (await isSecretNow(variables[variable]))) secrets.push(value);
     else publicValues.push(value);
   }
   for (const variable of Object.values(variables)) {
     const value = await valueIfKnown(variable);
     if (value !== undefined && (await isSecretNow(variable))) secrets.push(String(value));
   }
-  if (secretOutput || formerNames?.includes(OUTPUT))
-    secrets.push(recordedOutput(last.stdout ?? ""));
+  const hadSecretOutput = SecretsRecord.read(last)?.names.includes(LAST_OUTPUT);
+  if (secretOutput || hadSecretOutput) secrets.push(last.output ?? "");
   return { secrets, publicValues };
 }
 

@@ -3,6 +3,7 @@ import { pulumiProgram } from "../../internal/pulumi/commandLines.ts";
 import { refusal } from "../../internal/pulumi/sdk.ts";
 import { unframed } from "../../internal/shell/frame.ts";
 import { quote } from "../../internal/util/quote.ts";
+import { nameIn } from "../../internal/util/urn.ts";
 import { predictedOutput } from "../access/lastRun.ts";
 import type { Command } from "./command.ts";
 import type { DriftAssessment } from "./drift.ts";
@@ -21,7 +22,7 @@ export function outputOf(
     const framed = unframed(stdout);
     if (framed !== undefined) return framed;
     // A script that runs only once, or whose host is gone, does not run again. So its output may be
-    // missing, or an older release may have recorded it without begin and end markers.
+    // missing, or may have been recorded without the markers.
     if (isIdle) return stdout ?? "";
     // A script that does run has no output only under Pulumi's mocks, in the unit tests of a
     // program.
@@ -50,7 +51,7 @@ export function withPreviewValue(
 
 /** Returns the error message for a command that succeeded without running its script. */
 function scriptNotRunMessage(host: string | undefined, printed: string, urn: string): string {
-  const name = urn.split("::").at(-1);
+  const name = nameIn(urn);
   const where = host ?? "the host";
   const excerpt = JSON.stringify(printed.slice(0, 100));
   return (

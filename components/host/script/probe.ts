@@ -7,13 +7,11 @@ import { LOCAL_PREAMBLE, readScript } from "../../internal/shell/scriptText.ts";
 import type { PinnedLogin } from "../../internal/ssh/account.ts";
 import { pinnedLogin } from "../../internal/ssh/login.ts";
 import { sessionFor } from "../../internal/ssh/sessions.ts";
+import { PROBE_MARK } from "../../internal/state/scriptRun.ts";
 import { stripControlCharacters } from "../../internal/util/controlCharacters.ts";
 import { quote } from "../../internal/util/quote.ts";
 import { errorTail } from "../../internal/util/run.ts";
 import { startProbeDeadline } from "./probeDeadline.ts";
-
-/** The prefix of every result line that a drift probe prints (see verbs.sh and probes.sh). */
-export const PROBE_MARK = "<dockernet:probe>";
 
 /**
  * The result of a drift probe, which tests whether a script's object is still as `up` left it.

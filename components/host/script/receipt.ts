@@ -5,13 +5,14 @@ import {
   type ScriptShell,
   textOf,
 } from "../../internal/shell/hostShell.ts";
+import { ReceiptRecord } from "../../internal/state/records/script.ts";
+import type { StoredResource } from "../../internal/state/resource.ts";
+import { scriptRunOf, textToRerun } from "../../internal/state/scriptRun.ts";
 import { quote } from "../../internal/util/quote.ts";
 import { onMachine } from "../machines/knock.ts";
-import { machineOf, type Recorded, variablesOf } from "../machines/recorded.ts";
+import { machineOf } from "../machines/recorded.ts";
 
 // The workstation's side of receipt.sh.
-
-type Values = Readonly<Record<string, string>>;
 
 /** Returns a hash that is fit for a file name on a host. */
 export const shortHash = (...parts: readonly unknown[]): string =>
@@ -21,21 +22,15 @@ export const receiptVariables = (
   object: readonly unknown[],
   run: readonly unknown[],
   owner: string,
-): Values => ({
-  dockernet_object: shortHash(...object),
-  dockernet_run: shortHash(...run),
-  dockernet_owner: owner,
-});
-
-export const keepsReceipt = (script: Recorded): boolean =>
-  variablesOf(script).dockernet_run !== undefined;
+): Record<string, string> =>
+  ReceiptRecord.format({ object: shortHash(...object), run: shortHash(...run), owner });
 
 /** Runs a verb with the text, the variables and the login that a state has for a script. */
-export function runRecordedVerb(script: Recorded, verb: "receipt" | "down"): Promise<string> {
+export function runRecordedVerb(script: StoredResource, verb: "receipt" | "down"): Promise<string> {
   // A running step ends within its own time limit, and then releases the lock that the verb needs.
-  const [, limitSec] = /timeout -k \d+ (\d+) /.exec(String(script.outputs?.create)) ?? [];
-  const limits = limitSec ? { timeoutMs: (2 * Number(limitSec) + 60) * 1000 } : {};
-  const text = `printf '%s\\n' ${quote(String(script.outputs?.stdin))} | sh -s -- ${verb}`;
+  const { timeoutSec } = scriptRunOf(script);
+  const limits = timeoutSec ? { timeoutMs: (2 * timeoutSec + 60) * 1000 } : {};
+  const text = `printf '%s\\n' ${quote(textToRerun(script))} | sh -s -- ${verb}`;
   const runIn = (shell: ScriptShell) => runScript(shell, text, limits).then(textOf);
   const machine = machineOf(script);
   return machine ? onMachine(machine, runIn) : runIn(LOCAL_SHELL);
@@ -45,7 +40,7 @@ export function runRecordedVerb(script: Recorded, verb: "receipt" | "down"): Pro
  * Waits until a script that Pulumi has not recorded has ended on its host. Returns what the script
  * would have printed, or undefined if the host has no receipt of a success.
  */
-export async function unrecordedOutputOf(script: Recorded): Promise<string | undefined> {
+export async function unrecordedOutputOf(script: StoredResource): Promise<string | undefined> {
   const [verdict, ...lines] = (await runRecordedVerb(script, "receipt")).split("\n");
   if (verdict === "none") return undefined;
   if (verdict !== "finished") throw new Error(`unexpected answer ${JSON.stringify(verdict)}`);

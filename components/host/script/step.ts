@@ -4,8 +4,10 @@ import { noteChange } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { assignments, LOCAL_PREAMBLE, readScript } from "../../internal/shell/scriptText.ts";
 import { forgetFailedLogins } from "../../internal/ssh/sessions.ts";
+import { StepIdRecord } from "../../internal/state/records/script.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { ownerOf } from "../../internal/util/identity.ts";
-import { type LastRun, lastRunOf, resourceNameOf, type Variables } from "../access/lastRun.ts";
+import { lastRunOf, resourceNameOf, type Variables } from "../access/lastRun.ts";
 import {
   type Holder,
   holderOf,
@@ -43,7 +45,7 @@ export interface Step {
   readonly isIdle: boolean;
   readonly isProbed: boolean;
   readonly hasExisted: Promise<boolean>;
-  readonly lastRun: Promise<LastRun | undefined>;
+  readonly lastRun: Promise<ScriptRun | undefined>;
   /** Undefined unless the program creates the script's host. */
   readonly holder: Holder | undefined;
   readonly whereabouts: Promise<Whereabouts>;
@@ -73,7 +75,7 @@ export function describeStep(
   // message repeats the command line.
   const stdin = pulumi.all(variables).apply((values) => {
     const identity = (args.identity ?? []).map((each) => values[each]);
-    const object = [values.STEP, resourceName, identity];
+    const object = [stepIdOf(name, args.script), resourceName, identity];
     const run = [assignments(values), code];
     const receipt = keepsReceipt && receiptVariables(object, run, owner);
     return `${assignments({ ...values, ...receipt })}\n${code}`;
@@ -112,7 +114,7 @@ export function stepIdOf(name: string, script: URL): string {
 }
 
 const builtInVariables = (name: string, { script, expected }: HostScriptArgs): Variables => ({
-  STEP: stepIdOf(name, script),
+  ...StepIdRecord.write({ stepId: stepIdOf(name, script) }),
   ...(expected !== undefined && { EXPECTED: expected }),
 });
 
@@ -126,7 +128,8 @@ const subjectOf = ({ args, host }: Step): SshHost | undefined =>
  */
 export async function assessStepDrift(step: Step): Promise<DriftAssessment> {
   const { args, host, stdin, isProbed, hasExisted } = step;
-  const secretsIn = (last: LastRun) => secretsOf(last, step.variables, args.secretOutput === true);
+  const secretsIn = (last: ScriptRun) =>
+    secretsOf(last, step.variables, args.secretOutput === true);
   return assessDrift({
     host,
     subject: subjectOf(step),

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from "node:util";
 import type * as pulumi from "@pulumi/pulumi";
 import { gatedExceptInPreview, withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { type LastRun, variablesUnchanged } from "../access/lastRun.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
+import { variablesUnchanged } from "../access/lastRun.ts";
 import type { Host } from "../machines/host.ts";
 import type { HostScriptArgs } from "./args.ts";
 import type { Step } from "./step.ts";
@@ -42,7 +43,7 @@ export async function triggersOf(step: Step): Promise<Triggers> {
   return keepsLength ? recorded.map((value, index) => triggers[index] ?? value) : triggers;
 }
 
-const hasSameIdentity = ({ args }: Step, last: LastRun): Promise<boolean> =>
+const hasSameIdentity = ({ args }: Step, last: ScriptRun): Promise<boolean> =>
   variablesUnchanged(last, args.identity ?? [], args.variables ?? {});
 
 /**
@@ -51,7 +52,7 @@ const hasSameIdentity = ({ args }: Step, last: LastRun): Promise<boolean> =>
  */
 async function onVm(
   step: Step,
-  last: LastRun,
+  last: ScriptRun,
   recorded: unknown[],
   triggers: pulumi.Input<string>[],
 ): Promise<Triggers> {

@@ -2,8 +2,8 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions, ensureCommandProvider } from "../../internal/pulumi/commandProvider.ts";
 import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
-import { recordedChild } from "../../internal/pulumi/recorded.ts";
 import { possibleUrns, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 
 /** A step of a `ServiceImage` that runs a Node.js program before the provider gets the image. */
 export interface ClientStep {
@@ -20,7 +20,7 @@ export async function clientStep(
   dependsOn: pulumi.ResourceOptions["dependsOn"],
 ): Promise<ClientStep> {
   const urns = await possibleUrns(component);
-  const last = await recordedChild<{ create: string }>(urns, "command:local:Command", `-${suffix}`);
+  const last = await lastRunOfChild(urns, `-${suffix}`);
   const declare = (args: local.CommandArgs, more?: pulumi.CustomResourceOptions) => {
     ensureCommandProvider(component, name);
     return new local.Command(`${name}-${suffix}`, args, {

@@ -1,10 +1,11 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { type RecordedResource, recordedChild } from "../../internal/pulumi/recorded.ts";
 import { possibleUrns } from "../../internal/pulumi/sdk.ts";
+import type { RecordedOutputs } from "../../internal/state/fromSdk.ts";
+import { recordedChild } from "../../internal/state/fromSdk.ts";
 
 /** Looks up the image of a `ServiceImage` in the Pulumi state. */
 export const recordedImageOf = async (
   component: pulumi.Resource,
-): Promise<RecordedResource<pulumi.Unwrap<docker.RemoteImageArgs>> | undefined> =>
+): Promise<RecordedOutputs<pulumi.Unwrap<docker.RemoteImageArgs>> | undefined> =>
   recordedChild(await possibleUrns(component), "docker:index/remoteImage:RemoteImage");

@@ -4,8 +4,7 @@ import { forTerminal } from "../util/controlCharacters.ts";
 import { run } from "../util/run.ts";
 import { nameIn, typeIn, typesIn } from "../util/urn.ts";
 import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
-import { hasMetWrite } from "./recorded.ts";
-import { connection, perRun, refusal } from "./sdk.ts";
+import { connection, hasMetWrite, perRun, refusal } from "./sdk.ts";
 
 // Pulumi only warns of a creation that an interrupted run has left pending. If the program no
 // longer declares the resource, the update succeeds, and the object stays on its host for ever.

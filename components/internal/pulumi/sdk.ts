@@ -190,19 +190,16 @@ export const watchFailures = perRun((): { readonly hasAny: boolean } => {
   return failures;
 });
 
-export interface StoredResource {
-  readonly urn: string;
-  readonly type: string;
-  /** The resource's outputs, with secrets in plain text. */
-  readonly outputs: Readonly<Record<string, unknown>>;
-}
+/** With a file backend, a read of the state fails if this run is writing the state at that moment. */
+export const hasMetWrite = (error: unknown): boolean =>
+  String(error).includes("failed to load checkpoint");
 
 /**
- * Reads the resources in the stack's Pulumi state, by calling a function of Pulumi's built-in
- * provider directly. The SDK's `invoke` cannot be used: it resolves every resource reference in the
- * result, which fails for a resource that this run has not registered yet.
+ * Reads the resources in the stack's Pulumi state by their URNs, with secrets in plain text. Calls a
+ * function of Pulumi's built-in provider directly, because the SDK's `invoke` resolves every resource
+ * reference in the result, which fails for a resource that this run has not registered yet.
  */
-export async function readState(): Promise<StoredResource[]> {
+export async function readState(): Promise<Record<string, { readonly type: string }>> {
   const organization = pulumi.getOrganization();
   const stack = pulumi.getStack();
   // On a self-managed backend the organization is always "organization". Use the bare stack name
@@ -217,11 +214,9 @@ export async function readState(): Promise<StoredResource[]> {
   );
   const answer =
     (await callMonitor<InvokeResponse>("invoke", request)).getReturn()?.toJavaScript() ?? {};
-  const byUrn: Record<string, StoredResource> = JSON.parse(
-    JSON.stringify(internal(answer, "outputs")),
-    (_, value) => pulumi.runtime.unwrapRpcSecret(value),
+  return JSON.parse(JSON.stringify(internal(answer, "outputs")), (_, value) =>
+    pulumi.runtime.unwrapRpcSecret(value),
   );
-  return Object.entries(byUrn).map(([urn, resource]) => ({ ...resource, urn }));
 }
 
 /**

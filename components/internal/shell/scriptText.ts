@@ -57,12 +57,3 @@ export const assignments = (variables: Readonly<Record<string, string>>): string
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => `${name}=${quote(value)}`)
     .join("\n");
-
-/** Parses the `NAME='value'` lines that {@link assignments} wrote at the beginning of a script. */
-export const parseAssignments = (script: string): Record<string, string> =>
-  Object.fromEntries(
-    [...script.matchAll(/(\w+)='([^']*(?:'\\''[^']*)*)'\n/gy)].map(([, name, value = ""]) => [
-      name,
-      value.replaceAll("'\\''", "'"),
-    ]),
-  );

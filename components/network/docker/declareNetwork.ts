@@ -4,10 +4,11 @@ import { unprotectedContainers, volumeLossProblem } from "../../container/declar
 import { engineOf } from "../../host/engine/engine.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";
-import { recordedUnderAlias } from "../../internal/pulumi/plainAliases.ts";
-import { type RecordedResource, recordedChild } from "../../internal/pulumi/recorded.ts";
 import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../../internal/pulumi/veto.ts";
+import type { RecordedOutputs } from "../../internal/state/fromSdk.ts";
+import { recordedChild } from "../../internal/state/fromSdk.ts";
+import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
 import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
 
@@ -82,7 +83,7 @@ async function ignoredForImport(
  * have to replace it. The replacement would delete the network's existing containers, along with
  * their volumes.
  */
-const mismatch = ({ name }: RecordedResource<{ name: string }>): string =>
+const mismatch = ({ name }: RecordedOutputs<{ name: string }>): string =>
   `the arguments differ from the existing network ${name}, so this update ` +
   "would replace the network. Take it over with the settings that " +
   "docker network inspect shows, and change them in a later up " +

@@ -10,8 +10,9 @@ import { isPlain } from "../../internal/pulumi/checked.ts";
 import { waitsForOthers } from "../../internal/pulumi/independent.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { parseAssignments, readScript } from "../../internal/shell/scriptText.ts";
+import { readScript } from "../../internal/shell/scriptText.ts";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
+import { SwarmNodeRecord } from "../../internal/state/records/swarm.ts";
 import {
   changedAddressProblem,
   exclusionProblem,
@@ -61,8 +62,7 @@ async function survey(
   const run = await lastRunOf(resourceNameOf(`${name}-${nodeName}`, host), host, cluster);
   await refuseMistakenIdentity(host, machineOfRun(run));
   const last = (await whereaboutsOf(host, holderOf(host), run)) === "here" ? run : undefined;
-  const { ADDRESS, DATA_ADDRESS } = parseAssignments(last?.stdin ?? "");
-  const recorded = ADDRESS ? { address: ADDRESS, dataAddress: DATA_ADDRESS ?? ADDRESS } : undefined;
+  const recorded = SwarmNodeRecord.read(last);
   if (recorded && isSamePair(recorded, declared)) return declared;
 
   await awaitAddresses(host, [address, dataAddress]);

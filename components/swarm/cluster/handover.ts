@@ -1,9 +1,11 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { admits, admittedLines } from "../../host/guard/claim.ts";
-import { isScriptOf, stepNameOf, swarmLeaversIn } from "../../host/machines/clusters.ts";
-import { type Recorded, variablesOf } from "../../host/machines/recorded.ts";
-import { recordedState } from "../../internal/pulumi/recorded.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { GuardRecord } from "../../internal/state/records/host.ts";
+import { SwarmNodeRecord, swarmLeaversIn } from "../../internal/state/records/swarm.ts";
+import type { StoredResource } from "../../internal/state/resource.ts";
+import { stepNameOf } from "../../internal/state/resource.ts";
 import type { SwarmPlace } from "./settings.ts";
 
 // A departing manager may lead the swarm until the end of the update, but the program no longer
@@ -32,18 +34,14 @@ export async function refuseGuardedHandover(
 
 /** Returns an error message if a new manager and a departing manager could not reach each other. */
 export function handoverProblem(
-  state: readonly Recorded[],
+  state: readonly StoredResource[],
   swarm: string,
   nodes: readonly KnownNode[],
   members: readonly string[] | undefined,
 ): string | undefined {
-  const recordedVariables = (component: string, step: string) => {
-    const script = state.find(
-      (each) => isScriptOf(component, each) && stepNameOf(each) === `${swarm}-${step}`,
-    );
-    return script ? variablesOf(script) : {};
-  };
-  const addressOf = (nodeName: string) => recordedVariables("SwarmCluster", nodeName).ADDRESS;
+  const stepsNamed = (step: string) =>
+    state.filter((each) => stepNameOf(each) === `${swarm}-${step}`);
+  const addressOf = (nodeName: string) => SwarmNodeRecord.readAll(stepsNamed(nodeName))[0]?.address;
   const names = nodes.map(({ nodeName }) => nodeName);
   const leavers = swarmLeaversIn(state, swarm, names).filter(({ role }) => role === "manager");
   const newcomers = nodes.filter(
@@ -53,10 +51,10 @@ export function handoverProblem(
   for (const leaver of leavers) {
     const leaverAddress = addressOf(leaver.nodeName);
     if (!leaverAddress) continue;
-    const { ADMITTED } = recordedVariables("PortGuard", `guard-of-${leaver.nodeName}`);
+    const [guard] = GuardRecord.readAll(stepsNamed(`guard-of-${leaver.nodeName}`));
     const shutOut = newcomers.find(
       ({ address }) =>
-        (ADMITTED !== undefined && !admits(ADMITTED.split("\n"), address)) ||
+        (guard !== undefined && !admits(guard.admitted, address)) ||
         (members !== undefined && !admits(admittedLines([address], members), leaverAddress)),
     );
     if (shutOut)

@@ -4,17 +4,18 @@ import { askHost } from "../../host/access/ask.ts";
 import { scriptLoginOf } from "../../host/access/hostSessions.ts";
 import { lastRunOf, resourceNameOf, type Variables } from "../../host/access/lastRun.ts";
 import { HostScript } from "../../host/HostScript.ts";
-import { isScriptOf, stepNameOf } from "../../host/machines/clusters.ts";
 import { isGone } from "../../host/machines/host.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../internal/pulumi/commandLines.ts";
 import { waitsForOthers } from "../../internal/pulumi/independent.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { recordedState } from "../../internal/pulumi/recorded.ts";
 import { refusal } from "../../internal/pulumi/sdk.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { SwarmRejoinRecord } from "../../internal/state/records/swarm.ts";
+import { isStepOf, stepNameOf } from "../../internal/state/resource.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { hasPlainAddresses } from "./checkAddresses.ts";
 import type { HostedNode } from "./settings.ts";
+import { addressPairOf } from "./settings.ts";
 import { type AskedSurvivor, askSurvivors, recordOfNode } from "./survivors.ts";
 import { chooseWayBack, type WayBack } from "./wayBack.ts";
 
@@ -27,7 +28,7 @@ interface Rejoin {
   readonly name: string;
   readonly nodes: readonly HostedNode[];
   readonly first: HostedNode;
-  /** The variables of rejoin.sh that describe the first manager. */
+  /** The variables that rejoin.sh shares with node.sh. */
   readonly variables: Variables;
   readonly clusterOptions: pulumi.ComponentResourceOptions | undefined;
   readonly stepOptions: pulumi.CustomResourceOptions;
@@ -45,8 +46,8 @@ export async function declareRejoin(rejoin: Rejoin): Promise<HostScript | undefi
   if (isOnRecordedMachine || isGone(first.host)) {
     const step = resourceNameOf(stepName(name, first, lastNumber), first.host);
     const last = await lastRunOf(step, first.host, cluster);
-    const { JOIN, TOKEN } = parseAssignments(last?.stdin ?? "");
-    return JOIN && TOKEN ? declareStep(rejoin, lastNumber, JOIN, TOKEN) : undefined;
+    const recorded = SwarmRejoinRecord.read(last);
+    return recorded && declareStep(rejoin, lastNumber, recorded.join, recorded.token);
   }
 
   const manager = await managerToJoin(rejoin);
@@ -63,7 +64,7 @@ const stepName = (name: string, { nodeName }: HostedNode, number: number): strin
 
 async function lastStepNumber(name: string, first: HostedNode): Promise<number> {
   const numbers = (await recordedState())
-    .filter((each) => isScriptOf("SwarmCluster", each))
+    .filter((each) => isStepOf("SwarmCluster", each))
     .map(stepNameOf)
     .flatMap((step) => {
       const number = Number(step.split("-").at(-1));
@@ -83,7 +84,14 @@ function declareStep(
     {
       host: first.host,
       script: new URL("rejoin.sh", import.meta.url),
-      variables: { ...variables, JOIN: managerAddress, TOKEN: pulumi.secret(token) },
+      variables: {
+        ...variables,
+        ...SwarmRejoinRecord.write({
+          ...addressPairOf(first),
+          join: managerAddress,
+          token: pulumi.secret(token),
+        }),
+      },
     },
     { ...stepOptions, retainOnDelete: true },
   );

@@ -1,13 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
-import { type LastRun, lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
-import { nodesListedBy, swarmNodeIdOf } from "../../host/machines/clusters.ts";
+import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
 import { type Host, isGone } from "../../host/machines/host.ts";
 import { upCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { probesOn } from "../../internal/pulumi/probing.ts";
 import { refusal } from "../../internal/pulumi/sdk.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { SwarmNodeRecord, SwarmRolesRecord } from "../../internal/state/records/swarm.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { leaveStep } from "./addresses.ts";
 import type { HostedNode } from "./settings.ts";
 
@@ -42,7 +42,7 @@ export async function findRemovedNodes(
   for (const node of nodes.filter((each) => each !== manager)) {
     const last = await lastRun(node.nodeName, node.host);
     // Another value would make the next update run node.sh again.
-    variables.set(node.nodeName, parseAssignments(last?.stdin ?? "").REMOVED ?? "");
+    variables.set(node.nodeName, SwarmNodeRecord.read(last)?.removedId ?? "");
     const removed = await removalOf?.(node, last);
     if (!removed) continue;
     if (!last || removed.isManager) {
@@ -68,18 +68,21 @@ function messageFor(removed: readonly HostedNode[]): string {
 }
 
 /** The state cannot rule a removal out, because the run that has removed a node may be unrecorded. */
-function removalFinder(manager: HostedNode, roles: LastRun) {
-  const listed = nodesListedBy({ urn: roles.urn, outputs: roles }).map(({ nodeName }) => nodeName);
+function removalFinder(manager: HostedNode, roles: ScriptRun) {
+  const listed = SwarmRolesRecord.read(roles)?.nodes.map(({ nodeName }) => nodeName) ?? [];
   let listing: ReturnType<typeof askHost> | undefined;
 
-  return async (node: HostedNode, last: LastRun | undefined): Promise<RemovedNode | undefined> => {
+  return async (
+    node: HostedNode,
+    last: ScriptRun | undefined,
+  ): Promise<RemovedNode | undefined> => {
     if (isGone(manager.host) || isGone(node.host)) return undefined;
     if (!probesOn() && last && listed.includes(node.nodeName)) return undefined;
     listing ??= askHost(manager.host, ALL_NODES);
     const all = await listing;
     if (typeof all !== "string") return undefined;
     const ids = all.split("\n");
-    const recordedId = last && swarmNodeIdOf({ urn: last.urn, outputs: last });
+    const recordedId = SwarmNodeRecord.read(last)?.id;
     if (recordedId && ids.includes(recordedId)) return undefined;
 
     const own = await askHost(node.host, OWN_NODE);

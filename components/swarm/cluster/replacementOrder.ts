@@ -6,9 +6,9 @@ import { isGone, vmOf } from "../../host/machines/host.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
 import { gatedExceptInPreview } from "../../internal/pulumi/gated.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { recordedState } from "../../internal/pulumi/recorded.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { GuardRecord } from "../../internal/state/records/host.ts";
 import { isPublic } from "../../internal/util/ranges.ts";
 import { nameIn } from "../../internal/util/urn.ts";
 import type { HostedNode } from "./settings.ts";
@@ -62,14 +62,11 @@ async function shutsOutSuccessor(
   name: string,
   { nodeName, host, address }: HostedNode,
 ): Promise<boolean> {
-  const guard = await lastRunOf(
-    resourceNameOf(`${name}-guard-of-${nodeName}`, host),
-    host,
-    cluster,
-  );
-  const { ADDRESSES = "", ADMITTED = "" } = parseAssignments(guard?.stdin ?? "");
-  const [formerAddress] = ADDRESSES.split(" ");
+  const step = resourceNameOf(`${name}-guard-of-${nodeName}`, host);
+  const { addresses = [], admitted = [] } =
+    GuardRecord.read(await lastRunOf(step, host, cluster)) ?? {};
+  const [formerAddress] = addresses;
   if (!formerAddress || !isPublic(formerAddress)) return false;
   const nextAddress = await valueIfKnown(address);
-  return nextAddress === undefined || !admits(ADMITTED.split("\n"), nextAddress);
+  return nextAddress === undefined || !admits(admitted, nextAddress);
 }

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { failureTolerance } from "../../etcd/args/settings.ts";
 import type { Host } from "../../host/machines/host.ts";
+import type { ListedNode } from "../../internal/state/records/swarm.ts";
 import { isAddress } from "../../internal/util/cidr.ts";
 import { counted, firstDuplicate } from "../../internal/util/lists.ts";
 import { reservedProblem } from "../../internal/util/ranges.ts";
@@ -113,23 +114,21 @@ export function poolsProblem(pools: readonly string[], prefix: number): string |
   return `expected swarm address pools of /${prefix} or larger, and a prefix length of at most /29, got ${small ?? prefix}`;
 }
 
-/**
- * Formats a swarm node as one line of the variable NODES in roles.sh: id, name, role, availability
- * and labels.
- */
-export const nodeLine = (
+/** Returns a node as roles.sh gets it. The settings are the availability, and then the labels. */
+export function listedNodeOf(
   id: string,
   { nodeName, role = "worker", availability = "active", labels = {} }: SwarmPlace,
-): string =>
-  [
-    id,
-    nodeName,
-    role,
-    availability,
-    ...Object.entries(labels)
-      .map(([key, value]) => `${key}=${value}`)
-      .sort(),
-  ].join(" ");
+): ListedNode & { readonly settings: readonly string[] } {
+  const sortedLabels = Object.entries(labels)
+    .map(([key, value]) => `${key}=${value}`)
+    .sort();
+  return { id, nodeName, role, settings: [availability, ...sortedLabels] };
+}
+
+export const addressPairOf = ({
+  address,
+  dataAddress = address,
+}: SwarmPlace): Required<Pick<SwarmPlace, "address" | "dataAddress">> => ({ address, dataAddress });
 
 /**
  * Returns a warning for an even number of managers, which tolerates no more failures than one

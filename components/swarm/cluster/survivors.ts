@@ -1,13 +1,14 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
 import { machineOfRun } from "../../host/access/identity.ts";
-import { type LastRun, lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
+import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
 import { holderOf, whereaboutsOf } from "../../host/access/vm.ts";
 import { type Host, isGone } from "../../host/machines/host.ts";
 import { type Endpoint, reachIn, reachScript } from "../../host/machines/reach.ts";
 import { parseStanding, STANDING, type Standing } from "../../host/machines/standing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { parseAssignments } from "../../internal/shell/scriptText.ts";
+import { SwarmNodeRecord, SwarmRoleRecord } from "../../internal/state/records/swarm.ts";
+import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { PORTS } from "../../internal/util/ports.ts";
 import type { HostedNode } from "./settings.ts";
 import type { Survivor } from "./wayBack.ts";
@@ -32,20 +33,18 @@ export async function recordOfNode(
   const lastRun = (step: string) =>
     lastRunOf(resourceNameOf(`${name}-${step}`, host), host, cluster);
   const last = await lastRun(nodeName);
-  const { ADDRESS, CLUSTER, JOIN } = parseAssignments(last?.stdin ?? "");
-  const { ROLE = node.role } = parseAssignments(
-    (await lastRun(`role-of-${nodeName}`))?.stdin ?? "",
-  );
+  const recorded = SwarmNodeRecord.read(last);
+  const role = SwarmRoleRecord.read(await lastRun(`role-of-${nodeName}`))?.role ?? node.role;
   return {
     node,
     isOnRecordedMachine: last !== undefined && (await isMachineOfRun(host, last)),
-    address: ADDRESS,
-    clusterId: CLUSTER ?? /^cluster (\w+)$/m.exec(last?.stdout ?? "")?.[1],
-    wasManager: JOIN === undefined || ROLE === "manager",
+    address: recorded?.address,
+    clusterId: recorded?.clusterId,
+    wasManager: !recorded || recorded.isFirstManager || role === "manager",
   };
 }
 
-async function isMachineOfRun(host: Host, last: LastRun): Promise<boolean> {
+async function isMachineOfRun(host: Host, last: ScriptRun): Promise<boolean> {
   if (host.kind === "local") return true;
   if (host.resource) return (await whereaboutsOf(host, holderOf(host), last)) === "here";
   const recorded = machineOfRun(last)?.identity;

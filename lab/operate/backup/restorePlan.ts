@@ -1,4 +1,6 @@
-import { recordedOutput } from "../../../components/internal/shell/frame.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { stepNameOf } from "../../../components/internal/state/resource.ts";
+import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
 import { counted } from "../../../components/internal/util/lists.ts";
 import {
   digestOf,
@@ -8,7 +10,6 @@ import {
   readableKey,
 } from "../../hosts/etcd/keys.ts";
 import { megabytes } from "../../hosts/etcd/room.ts";
-import { type Resource, scriptNameOf } from "../state/stackExport.ts";
 import type { Backup } from "./backupFile.ts";
 
 /** The condition of an etcd member before a restore. */
@@ -47,16 +48,19 @@ export const isFromOtherCluster = (
   );
 
 /** An overlay network's scripts print the network's id, except those that read a host's MTU. */
-const printsNetworkId = (resource: Resource): boolean =>
+const printsNetworkId = (resource: StoredResource): boolean =>
   resource.urn.includes(":OverlayNetwork$") &&
   resource.type === "command:remote:Command" &&
-  !/-mtu-\d+$/.test(scriptNameOf(resource));
+  !/-mtu-\d+$/.test(stepNameOf(resource));
 
 /** True if the backup contains every overlay network that is recorded in the Pulumi state. */
-export const backupHasNetworks = ({ keys }: Backup, resources: readonly Resource[]): boolean =>
+export const backupHasNetworks = (
+  { keys }: Backup,
+  resources: readonly StoredResource[],
+): boolean =>
   resources
     .filter(printsNetworkId)
-    .map(({ outputs }) => recordedOutput(String(outputs?.stdout)))
+    .map((script) => scriptRunOf(script).output)
     .every((id) => keys.some(({ key }) => key === `/docker/network/v1.0/network/${id}`));
 
 /**

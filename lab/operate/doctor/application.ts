@@ -3,6 +3,7 @@ import { onSite, reviewPlan } from "../../../components/compose/review/review.ts
 import { surveySite } from "../../../components/compose/review/survey.ts";
 import type { Survey } from "../../../components/compose/review/types.ts";
 import { LOCAL_SHELL } from "../../../components/internal/shell/hostShell.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import {
   type Finding,
   problem,
@@ -12,7 +13,6 @@ import {
 import { ownerOf } from "../../../components/internal/util/identity.ts";
 import { causeOf } from "../../../components/internal/util/userError.ts";
 import { applicationHistory } from "../../../stacks/settings/application.ts";
-import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import type { PlannedHost } from "./host.ts";
@@ -21,7 +21,7 @@ import type { PlannedHost } from "./host.ts";
 export async function inspectApplication(
   { application: plan, identity }: Config,
   hosts: readonly PlannedHost[],
-  state: readonly ExistingResource[],
+  state: readonly StoredResource[],
 ): Promise<Finding[]> {
   if (!plan) return [];
   // The class loads Pulumi's SDK, which would slow down the doctor of every other environment.

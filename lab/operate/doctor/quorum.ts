@@ -1,7 +1,8 @@
 import { readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { isStepOf, stepNameOf } from "../../../components/internal/state/resource.ts";
 import { type Finding, problem } from "../../../components/internal/util/finding.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import type { Resource } from "../state/stackExport.ts";
 import { runOrDiagnoseSsh, type SshRefusal } from "./access.ts";
 
 const ASK = new URL("../../hosts/etcd/ask.sh", import.meta.url);
@@ -20,8 +21,8 @@ export type MemberStates = ReadonlyMap<string, MemberState>;
  * True if the Pulumi state records that the etcd cluster once reached a quorum. If the first `up`
  * failed before that point, the next `up` completes the cluster, and there is nothing to recover.
  */
-export const hasHadQuorum = (state: readonly Pick<Resource, "urn">[]): boolean =>
-  state.some(({ urn }) => /:EtcdCluster\$.*:Command::etcd-quorum(@|$)/.test(urn));
+export const hasHadQuorum = (state: readonly Pick<StoredResource, "urn">[]): boolean =>
+  state.some((each) => isStepOf("EtcdCluster", each) && stepNameOf(each) === "etcd-quorum");
 
 /**
  * Reads the state of the etcd member on each host. The probe avoids the Docker engines, because an

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
 import { type Finding, ok, problem, warning } from "../../../components/internal/util/finding.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
@@ -15,13 +16,7 @@ import { settingsOf } from "../state/environments.ts";
 import { readLocks } from "../state/locks.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { parseStackConfig, stackConfigArguments, valuesIn } from "../state/stackConfig.ts";
-import {
-  hostsIn,
-  NO_STACK,
-  parseExport,
-  type Resource,
-  stackExportArguments,
-} from "../state/stackExport.ts";
+import { hostsIn, NO_STACK, parseExport, stackExportArguments } from "../state/stackExport.ts";
 import { judgePassphrase } from "./passphrase.ts";
 import { judgeWritable } from "./writable.ts";
 
@@ -33,7 +28,7 @@ export interface StackInspection {
   readonly settings: Readonly<Record<string, string>> | undefined;
   /** The hosts that the previous update recorded, by name; empty if the environment is not up. */
   readonly hosts: Readonly<Record<string, HostAccess>>;
-  readonly resources: readonly Resource[];
+  readonly resources: readonly StoredResource[];
 }
 
 /**

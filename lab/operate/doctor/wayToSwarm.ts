@@ -1,10 +1,10 @@
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { isCounterAcrossHosts } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
-import type { Resource } from "../state/stackExport.ts";
 
 /** True if a previous update has configured an engine to use etcd as its cluster store. */
-export const runsClusterStore = (state: readonly Resource[]): boolean =>
+export const runsClusterStore = (state: readonly StoredResource[]): boolean =>
   state.some(({ urn }) => urn.includes(":ClusterStoreEngine$command:"));
 
 /**

@@ -1,5 +1,8 @@
 import * as z from "zod";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { hostNameOf } from "../../../components/internal/state/resource.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
+import { typesIn } from "../../../components/internal/util/urn.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { recordedOwner } from "../../../stacks/settings/renamed.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
@@ -7,13 +10,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { BACKEND_TIMEOUT_MS } from "../state/backend.ts";
 import { type OwnHosts, ownHosts } from "../state/ownHosts.ts";
 import { parseStackConfig, stackConfigArguments } from "../state/stackConfig.ts";
-import {
-  engineHostOf,
-  hostsIn,
-  parseExport,
-  type Resource,
-  stackExportArguments,
-} from "../state/stackExport.ts";
+import { engineHostOf, hostsIn, parseExport, stackExportArguments } from "../state/stackExport.ts";
 
 /** The objects that are recorded in an environment's Pulumi state. */
 export interface StateObjects {
@@ -111,7 +108,7 @@ export function parseInventory(environment: string, printed: unknown): StateObje
   };
 }
 
-function resourcesOf(environment: string, printed: unknown): readonly Resource[] {
+function resourcesOf(environment: string, printed: unknown): readonly StoredResource[] {
   try {
     return parseExport(printed)?.resources ?? [];
   } catch (error) {
@@ -130,19 +127,18 @@ const PRINTED_ID = /\b(?:[0-9a-f]{64}|[0-9a-z]{25})\b/g;
  * Returns the Docker ids that a resource stands for. For a script these are the ids in its output,
  * such as those that `docker run` and `docker network create` print.
  */
-export const idsOf = ({ type, id, outputs }: Resource): string[] =>
+export const idsOf = ({ type, id, outputs }: StoredResource): string[] =>
   type.startsWith("docker:") ? [id ?? ""] : (String(outputs?.stdout ?? "").match(PRINTED_ID) ?? []);
 
 const Triggers = z.array(z.string());
 
-function madeBy(resource: Resource): StateObjects["made"][number] {
+function madeBy(resource: StoredResource): StateObjects["made"][number] {
   const { urn, outputs } = resource;
-  const [, , types = "", name = ""] = urn.split("::");
-  const within = types.replaceAll("dockernet:index:", "").split("$");
+  const within = typesIn(urn).map((type) => type.replace("dockernet:index:", ""));
   return {
     // A guard exists before the swarm node or cluster store of its parent, and stands for neither.
     within: within.includes("PortGuard") ? ["PortGuard"] : within,
-    host: name.includes("@") ? name.slice(name.lastIndexOf("@") + 1) : engineHostOf(resource),
+    host: hostNameOf(resource) ?? engineHostOf(resource),
     triggers: Triggers.safeParse(outputs?.triggers ?? []).data,
   };
 }

@@ -1,3 +1,5 @@
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { nameOf } from "../../../components/internal/state/resource.ts";
 import { DIGESTS_LABEL } from "../../../components/internal/util/digest.ts";
 import type { Finding } from "../../../components/internal/util/finding.ts";
 import { sortPendingScripts, withPendingScripts } from "../../recovery/pendingScripts.ts";
@@ -6,7 +8,6 @@ import { step } from "../../recovery/step.ts";
 import { restore } from "../state/copies.ts";
 import type { LostState } from "../state/lost.ts";
 import { pulumi, pulumiOnAnyEngine } from "../state/pulumi.ts";
-import { nameOf, type Resource } from "../state/stackExport.ts";
 import { refuseUnknown, removeUnknown } from "./leftovers.ts";
 
 /**
@@ -15,7 +16,7 @@ import { refuseUnknown, removeUnknown } from "./leftovers.ts";
  * releases never had that resource and do not count; they are recognised by lacking the Docker
  * label DIGESTS_LABEL.
  */
-export const hasUnfinishedContainer = (resources: readonly Resource[]): boolean =>
+export const hasUnfinishedContainer = (resources: readonly StoredResource[]): boolean =>
   resources
     .filter(({ type }) => type === "dockernet:index:Container")
     .some((component) => {

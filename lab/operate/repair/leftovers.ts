@@ -1,4 +1,5 @@
 import { isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import type { Finding } from "../../../components/internal/util/finding.ts";
 import { LAB_LABEL } from "../../../components/internal/util/identity.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
@@ -13,7 +14,7 @@ import { idsOf } from "../orphans/state.ts";
 import { findLeftovers, type Leftover } from "../orphans/survey.ts";
 import { engineRecord } from "../state/engineIdentity.ts";
 import { hostsOfSettings } from "../state/logins.ts";
-import { hostsIn, type Resource } from "../state/stackExport.ts";
+import { hostsIn } from "../state/stackExport.ts";
 
 /**
  * True if an orphaned object would keep Pulumi from creating an object of the same name. An
@@ -67,7 +68,7 @@ export async function removeUnknown(
  */
 export async function unrecordedSteps(
   environment: string,
-  resources: readonly Resource[],
+  resources: readonly StoredResource[],
   topology: Topology | undefined,
 ): Promise<Finding[]> {
   const recorded = new Set(resources.flatMap(idsOf));

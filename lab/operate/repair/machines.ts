@@ -1,10 +1,12 @@
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { isStepOf, nameOf } from "../../../components/internal/state/resource.ts";
 import type { Finding } from "../../../components/internal/util/finding.ts";
 import { type HostMachine, machineNames } from "../../hosts/machines.ts";
 import { stepFor, stepRepairedByUpdate } from "../../recovery/step.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
 import { readOutputs } from "../state/outputs.ts";
 import { deleteFromState } from "../state/pulumi.ts";
-import { type Resource, readExport } from "../state/stackExport.ts";
+import { readExport } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
 
 /** True if a virtual machine is damaged or gone, so it must be recreated with an empty disk. */
@@ -14,9 +16,8 @@ const isLost = ({ state }: HostMachine): boolean => state === "damaged" || state
  * Returns the URN of the resource that creates a host's virtual machine. Every resource on the host
  * depends on that resource.
  */
-export const machineOf = (host: string, resources: readonly Resource[]): string | undefined =>
-  resources.find(({ urn }) => urn.includes("PracticeVm$command:") && urn.endsWith(`::${host}`))
-    ?.urn;
+export const machineOf = (host: string, resources: readonly StoredResource[]): string | undefined =>
+  resources.find((each) => isStepOf("PracticeVm", each) && nameOf(each) === host)?.urn;
 
 /** Returns the repair steps for virtual machines that are stopped, damaged or gone. */
 export function machineSteps(environment: string, machines: readonly HostMachine[]): Finding[] {

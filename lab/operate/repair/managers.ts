@@ -1,5 +1,7 @@
 import { failureTolerance } from "../../../components/etcd/args/settings.ts";
 import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { isStepOf, stepNameOf } from "../../../components/internal/state/resource.ts";
 import type { Finding } from "../../../components/internal/util/finding.ts";
 import { errorTail } from "../../../components/internal/util/run.ts";
 import { LabError } from "../../hosts/errors.ts";
@@ -11,7 +13,7 @@ import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { readOutputs } from "../state/outputs.ts";
 import { pulumi, replace } from "../state/pulumi.ts";
-import { type Resource, readExport, scriptNameOf, urnsOf } from "../state/stackExport.ts";
+import { readExport, urnsOf } from "../state/stackExport.ts";
 import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
 
 /** The script that has each function. */
@@ -250,9 +252,9 @@ async function promote(environment: string, first: string): Promise<void> {
 }
 
 /** Finds the resources in a Pulumi state whose script joins the named host to the swarm. */
-const nodeScriptsOf = (name: string, resources: readonly Resource[]): Resource[] =>
+const nodeScriptsOf = (name: string, resources: readonly StoredResource[]): StoredResource[] =>
   resources.filter(
-    (each) => each.urn.includes("SwarmCluster$command:") && scriptNameOf(each) === `swarm-${name}`,
+    (each) => isStepOf("SwarmCluster", each) && stepNameOf(each) === `swarm-${name}`,
   );
 
 /** Runs one function of the swarm's scripts on the named host, and returns the facts it prints. */

@@ -1,9 +1,10 @@
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { machineNames } from "../../hosts/machines.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { saveBackup } from "../backup/backup.ts";
 import { deleteFromState, pulumi, replace } from "../state/pulumi.ts";
-import { type Resource, readExport, urnsOf } from "../state/stackExport.ts";
+import { readExport, urnsOf } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
 import { forgetMachines } from "./machines.ts";
 import { ownedBy } from "./owned.ts";
@@ -26,7 +27,7 @@ const RECORDS = /(AddressReservation|EngineIdentity)\$/;
  * which copies an image to a host, is excluded: Pulumi would run the new command first, and
  * deleting the old command would then remove the freshly copied image from the host.
  */
-export const isRecreatedWithLab = ({ urn, type, custom }: Resource): boolean =>
+export const isRecreatedWithLab = ({ urn, type, custom }: StoredResource): boolean =>
   custom === true &&
   !KEPT_TYPES.test(type) &&
   !KEPT_PARTS.test(urn) &&
@@ -34,8 +35,10 @@ export const isRecreatedWithLab = ({ urn, type, custom }: Resource): boolean =>
   !urn.includes("ImageCopy$command:remote:");
 
 /** Returns the resources to replace in order to recreate the given labs. */
-const resourcesToRecreate = (labs: readonly string[], resources: readonly Resource[]): Resource[] =>
-  ownedBy(labs, resources).filter(isRecreatedWithLab);
+const resourcesToRecreate = (
+  labs: readonly string[],
+  resources: readonly StoredResource[],
+): StoredResource[] => ownedBy(labs, resources).filter(isRecreatedWithLab);
 
 /**
  * How much of a lab to recreate: only the containers with their network connections, or every

@@ -1,8 +1,8 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { type Finding, problem } from "../../../components/internal/util/finding.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
-import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
@@ -24,7 +24,7 @@ export function checkSettings(environment: string, raw: Readonly<Record<string, 
 }
 
 /** Checks that an environment with the given Pulumi state can be updated to the new settings. */
-export const checkAgainstState = (config: Config, state: readonly ExistingResource[]): Checked =>
+export const checkAgainstState = (config: Config, state: readonly StoredResource[]): Checked =>
   refusalAsFinding(() => fitToState(config, state));
 
 function refusalAsFinding(validate: () => Config): Checked {

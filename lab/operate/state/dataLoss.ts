@@ -1,7 +1,8 @@
 import * as z from "zod";
+import { nameOf } from "../../../components/internal/state/resource.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { parseJsonOrUndefined } from "../../hosts/readJson.ts";
-import { nameOf, recordedResources } from "./stackExport.ts";
+import { recordedResources } from "./stackExport.ts";
 
 /**
  * The kinds of resource that hold data. Each entry has a URN pattern, and a function that describes

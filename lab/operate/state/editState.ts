@@ -1,27 +1,28 @@
 import { isDeepStrictEqual } from "node:util";
+import type { ExportedState } from "../../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { errorTail } from "../../../components/internal/util/run.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { exportState, importState } from "../../recovery/stack.ts";
-import type { ExportedState } from "../../recovery/state.ts";
 import { NO_STACK } from "./stackExport.ts";
 
 /**
  * Rewrites the resources in a stack's state by exporting and importing the state. `edit` receives
  * the resources with decrypted secrets. If Pulumi fails, the error message starts with `failure`.
  */
-export async function editState<R>(
+export async function editState(
   stack: string,
   failure: string,
-  edit: (resources: readonly R[]) => readonly R[],
+  edit: (resources: readonly StoredResource[]) => readonly StoredResource[],
 ): Promise<void> {
   const fail = (error: unknown): never => {
     throw new LabError(`${failure}:\n${errorTail(error, 3)}`);
   };
-  const exported = await exportState<R>(stack).catch(
-    (error): ExportedState<R> => (NO_STACK.test(errorTail(error, 3)) ? {} : fail(error)),
+  const exported = await exportState(stack).catch(
+    (error): ExportedState => (NO_STACK.test(errorTail(error, 3)) ? {} : fail(error)),
   );
-  const before: readonly R[] = exported.deployment?.resources ?? [];
+  const before = exported.deployment?.resources ?? [];
   const resources = edit(before);
   if (isDeepStrictEqual(resources, before)) return;
   // Leave a state with pending operations unchanged, because `pulumi stack import` would discard

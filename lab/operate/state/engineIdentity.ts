@@ -1,5 +1,7 @@
-import { recordedOutput } from "../../../components/internal/shell/frame.ts";
 import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { isStepOf } from "../../../components/internal/state/resource.ts";
+import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
 import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
 import { type Finding, problem } from "../../../components/internal/util/finding.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
@@ -15,12 +17,7 @@ import { backendUrl, organizationFix, otherOrganizations } from "./backend.ts";
 import { endDrill } from "./journal.ts";
 import { labelledObjects, needsNoEngineHere } from "./labelled.ts";
 import { checkoutFix, stateProblem } from "./lost.ts";
-import {
-  isCreatedByProvider,
-  type Resource,
-  recordedResources,
-  type StackOptions,
-} from "./stackExport.ts";
+import { isCreatedByProvider, recordedResources, type StackOptions } from "./stackExport.ts";
 
 const SCRIPT = new URL("../../../components/host/identity/identity.sh", import.meta.url);
 
@@ -48,8 +45,8 @@ export type IdentityCheck = "check" | "same_engine";
  * Returns the resource that records which Docker engine an environment was created on (see
  * EngineIdentity). Returns undefined if the environment has nothing on the workstation's engine.
  */
-export const engineRecord = (resources: readonly Resource[]): Resource | undefined =>
-  resources.find(({ urn }) => urn.includes("EngineIdentity$command:"));
+export const engineRecord = (resources: readonly StoredResource[]): StoredResource | undefined =>
+  resources.find((each) => isStepOf("EngineIdentity", each));
 
 /**
  * Compares the workstation's engine with the engine recorded in the environment's Pulumi state.
@@ -57,7 +54,7 @@ export const engineRecord = (resources: readonly Resource[]): Resource | undefin
  */
 export async function engineProblem(
   environment: string,
-  resources: readonly Resource[],
+  resources: readonly StoredResource[],
   question: IdentityCheck = "same_engine",
   env: NodeJS.ProcessEnv = {},
 ): Promise<Finding | undefined> {
@@ -66,10 +63,10 @@ export async function engineProblem(
   }
   const renamed = question === "check" && renameProblem(identityOf(environment), resources);
   if (renamed) return problem("renamed", renamed.what, renamed.fix);
-  const printed = engineRecord(resources)?.outputs?.stdout;
-  if (typeof printed !== "string") return undefined;
+  const step = engineRecord(resources);
+  const known = step && scriptRunOf(step).output;
+  if (known === undefined) return undefined;
   const OWNER = environmentOwnerMark(environment);
-  const known = recordedOutput(printed);
   const ADDRESS = env.DOCKER_HOST || process.env.DOCKER_HOST || DEFAULT_ENGINE;
   const input = `set -eu\n${assignments({ OWNER, ADDRESS })}\n${readScript(SCRIPT)}\ncheck_same_engine\n`;
   return run("sh", ["-s"], { env: { ...env, PULUMI_COMMAND_STDOUT: known }, input }).then(

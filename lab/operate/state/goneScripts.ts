@@ -1,5 +1,6 @@
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { nameOf } from "../../../components/internal/state/resource.ts";
 import { editState } from "./editState.ts";
-import { nameOf, type Resource } from "./stackExport.ts";
 
 /**
  * Sets `retainOnDelete` in the Pulumi state on the remote commands of hosts marked `gone: true`, so
@@ -10,14 +11,14 @@ import { nameOf, type Resource } from "./stackExport.ts";
 export async function retainGoneScripts(
   stack: string,
   gone: readonly string[],
-  recorded: readonly Resource[],
+  recorded: readonly StoredResource[],
 ): Promise<void> {
-  const wouldLogIn = (resource: Resource): boolean =>
+  const wouldLogIn = (resource: StoredResource): boolean =>
     resource.type === "command:remote:Command" &&
     !resource.retainOnDelete &&
     gone.some((host) => nameOf(resource).endsWith(`@${host}`));
   if (!recorded.some(wouldLogIn)) return;
-  await editState<Resource>(
+  await editState(
     stack,
     `${gone.join(" and ")} could not be marked as gone in the state`,
     (resources) =>

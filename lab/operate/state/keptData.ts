@@ -1,9 +1,10 @@
-import { historyOf, type Stored } from "../../../components/compose/plan/history.ts";
+import { historyOf } from "../../../components/compose/plan/history.ts";
 import { PROJECT_TYPE } from "../../../components/compose/plan/resourceNames.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { typeIn } from "../../../components/internal/util/urn.ts";
 
 /** Returns the lines that name the data of Compose projects that a destroy keeps. */
-export function keptDataOf(state: readonly Stored[]): string[] {
+export function keptDataOf(state: readonly StoredResource[]): string[] {
   const urnsOf = (type: string): string[] =>
     state.map(({ urn }) => urn).filter((urn) => typeIn(urn) === type);
   const hasPracticeNodes = urnsOf("dockernet:index:PracticeNode").length > 0;

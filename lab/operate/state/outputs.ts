@@ -1,3 +1,4 @@
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { ProbeImages } from "../../../stacks/checks/fields.ts";
 import { lastOutputs, probeImagesIn } from "../../../stacks/settings/lastOutputs.ts";
@@ -8,13 +9,7 @@ import { errorFromFinding, secondState } from "./engineIdentity.ts";
 import { requireSettings } from "./environments.ts";
 import { withLogins } from "./logins.ts";
 import { refuseDamaged } from "./lost.ts";
-import {
-  fileResources,
-  NO_STACK,
-  parseExport,
-  type Resource,
-  stackExportArguments,
-} from "./stackExport.ts";
+import { fileResources, NO_STACK, parseExport, stackExportArguments } from "./stackExport.ts";
 
 /**
  * Reads the stack outputs of an environment's previous update from the Pulumi state. The hosts in
@@ -42,7 +37,7 @@ export async function readOutputs(
  */
 export function outputsIn(
   environment: string,
-  resources: readonly Resource[],
+  resources: readonly StoredResource[],
 ): Outputs | "none" | "unknown-format" {
   const recorded = lastOutputs(resources);
   if (recorded === undefined) return "none";
@@ -52,7 +47,7 @@ export function outputsIn(
   return { ...outputs, hosts: withLogins(environment, outputs.hosts) };
 }
 
-function withProbeImages(outputs: Outputs, resources: readonly Resource[]): Outputs {
+function withProbeImages(outputs: Outputs, resources: readonly StoredResource[]): Outputs {
   const recorded = ProbeImages.safeParse(probeImagesIn(resources)).data;
   const images = { ...tinyImagesOnHosts(resources), ...recorded };
   if (Object.keys(images).length === 0) return outputs;
@@ -62,7 +57,7 @@ function withProbeImages(outputs: Outputs, resources: readonly Resource[]): Outp
   return { ...outputs, checks };
 }
 
-function tinyImagesOnHosts(resources: readonly Resource[]): Record<string, string> {
+function tinyImagesOnHosts(resources: readonly StoredResource[]): Record<string, string> {
   const images: Record<string, string> = {};
   for (const { urn, outputs } of resources) {
     const [, host] = /:(?:HostImage|ImageCopy)::tiny-(.+)$/.exec(urn) ?? [];
@@ -74,7 +69,7 @@ function tinyImagesOnHosts(resources: readonly Resource[]): Record<string, strin
 async function exportedResources(
   environment: string,
   env: NodeJS.ProcessEnv,
-): Promise<readonly Resource[]> {
+): Promise<readonly StoredResource[]> {
   const args = [...stackExportArguments(environment), "--non-interactive"];
   const text = await run("pulumi", args, { cwd: PROJECT, env }).catch(async (error) => {
     refuseDamaged(environment, env.PULUMI_BACKEND_URL);

@@ -1,25 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import { dialLimits } from "../../../components/host/access/dialLimits.ts";
 import { sshOptions } from "../../../components/internal/shell/sshOptions.ts";
+import type { StoredResource, Values } from "../../../components/internal/state/resource.ts";
+import { nameOf } from "../../../components/internal/state/resource.ts";
+import { asSecret, revealed } from "../../../components/internal/state/secrets.ts";
 import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
-import { asSecret, revealed } from "../../recovery/secrets.ts";
 import { editState } from "./editState.ts";
 import { hostsOfSettings } from "./logins.ts";
-import { nameOf } from "./stackExport.ts";
 
 // `pulumi refresh` and `pulumi destroy` do not run the program, so they use the SSH logins recorded
 // in the state. Those logins go stale, because Lima and Vagrant VMs get a new port or key at each
 // restart. Pulumi has no command that changes a resource's inputs without running the program, so
 // this module edits the state directly.
-
-type Values = Record<string, unknown>;
-
-interface Recorded {
-  readonly urn: string;
-  readonly type: string;
-  readonly inputs?: Values;
-  readonly outputs?: Values;
-}
 
 /**
  * The `pulumi` command before which the SSH logins in the state are updated. For a refresh, remote
@@ -32,7 +24,7 @@ export type LoginPurpose = "refresh" | "destroy";
 export async function adoptLogins(stack: string, use: LoginPurpose): Promise<void> {
   const hosts = hostsOfSettings(stack.split("/").at(-1) ?? stack);
   if (hosts.length === 0) return;
-  await editState<Recorded>(
+  await editState(
     stack,
     "the logins in the state could not be compared with the settings",
     (resources) => withLoginsOf(hosts, resources, use),
@@ -41,9 +33,9 @@ export async function adoptLogins(stack: string, use: LoginPurpose): Promise<voi
 
 export const withLoginsOf = (
   hosts: readonly OwnHost[],
-  resources: readonly Recorded[],
+  resources: readonly StoredResource[],
   use: LoginPurpose,
-): Recorded[] =>
+): StoredResource[] =>
   resources.map((resource) => {
     const name = nameOf(resource);
     const { type, inputs, outputs } = resource;

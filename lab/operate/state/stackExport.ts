@@ -1,5 +1,8 @@
 import { readFileSync } from "node:fs";
 import * as z from "zod";
+import { ExportedState } from "../../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { nameOf } from "../../../components/internal/state/resource.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { HostAccess } from "../../../stacks/settings/access.ts";
 import { lastOutputs } from "../../../stacks/settings/lastOutputs.ts";
@@ -7,59 +10,19 @@ import { backendFolder, stateFile } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { refuseDamaged } from "./lost.ts";
 
-const Resource = z.object({
-  urn: z.string(),
-  type: z.string(),
-  id: z.string().optional(),
-  custom: z.boolean().optional(),
-  parent: z.string().optional(),
-  /** A reference to the resource's provider, in the form `URN::ID`. */
-  provider: z.string().optional(),
-  dependencies: z.array(z.string()).optional(),
-  retainOnDelete: z.boolean().optional(),
-  outputs: z.record(z.string(), z.unknown()).optional(),
-});
-
-/** A resource in a Pulumi state, reduced to the fields that the `lab` command reads. */
-export type Resource = z.infer<typeof Resource>;
-
-const Exported = z.object({
-  deployment: z
-    .object({
-      secrets_providers: z
-        .object({
-          type: z.string(),
-          state: z.object({ salt: z.string().optional() }).nullish().catch(undefined),
-        })
-        .optional(),
-      pending_operations: z
-        .array(z.object({ type: z.string(), resource: z.object({ urn: z.string() }) }))
-        .nullish(),
-      resources: z.array(Resource).nullish(),
-    })
-    .nullish(),
-});
-
 /**
  * True if a provider has created the resource. False for components and Pulumi's built-in
  * resources.
  */
-export const isCreatedByProvider = ({ id, type }: Pick<Resource, "id" | "type">): boolean =>
+export const isCreatedByProvider = ({ id, type }: Pick<StoredResource, "id" | "type">): boolean =>
   id !== undefined && !type.startsWith("pulumi:");
 
-export const urnsOf = (resources: readonly Pick<Resource, "urn">[]): string[] =>
+export const urnsOf = (resources: readonly Pick<StoredResource, "urn">[]): string[] =>
   resources.map(({ urn }) => urn);
-
-/** Returns a resource's name, which is the last part of its URN. */
-export const nameOf = ({ urn }: Pick<Resource, "urn">): string => urn.split("::").at(-1) ?? "";
-
-/** Returns the name of a script's resource without the `@host` suffix. */
-export const scriptNameOf = (resource: Pick<Resource, "urn">): string =>
-  nameOf(resource).split("@")[0] ?? "";
 
 /** The parts of an exported Pulumi state that the `lab` command reads. */
 export interface Deployment {
-  readonly resources: readonly Resource[];
+  readonly resources: readonly StoredResource[];
   /** The operations that a killed Pulumi run started but never finished, such as `creating web`. */
   readonly pending: readonly string[];
   /**
@@ -86,7 +49,7 @@ export const stackExportArguments = (environment: string): string[] => [
  * throws a ZodError if the JSON is not a stack export.
  */
 export function parseExport(printed: unknown): Deployment | undefined {
-  const { deployment } = Exported.parse(printed);
+  const { deployment } = ExportedState.parse(printed);
   if (!deployment) return undefined;
   const { resources, pending_operations: pending, secrets_providers: secrets } = deployment;
   return {
@@ -134,7 +97,7 @@ export const NO_STACK = /no stack (named|selected)/;
 export async function recordedResources({
   stack,
   cwd,
-}: StackOptions): Promise<readonly Resource[]> {
+}: StackOptions): Promise<readonly StoredResource[]> {
   const inFile = cwd === undefined && stack !== undefined ? fileResources(stack) : undefined;
   if (inFile) return inFile;
   const text = await run("pulumi", [
@@ -160,7 +123,7 @@ export async function recordedResources({
 export function fileResources(
   stack: string,
   backendUrl = process.env.PULUMI_BACKEND_URL,
-): readonly Resource[] | undefined {
+): readonly StoredResource[] | undefined {
   const backend = backendFolder(backendUrl ?? "");
   if (backend === undefined || stack.includes("/")) return undefined;
   try {
@@ -175,7 +138,9 @@ export function fileResources(
 /**
  * Returns the hosts recorded by the previous update, by name. Empty if the environment is not up.
  */
-export function hostsIn(resources: readonly Resource[]): Readonly<Record<string, HostAccess>> {
+export function hostsIn(
+  resources: readonly StoredResource[],
+): Readonly<Record<string, HostAccess>> {
   return z.record(z.string(), HostAccess).safeParse(lastOutputs(resources)?.hosts).data ?? {};
 }
 
@@ -183,8 +148,8 @@ export function hostsIn(resources: readonly Resource[]): Readonly<Record<string,
  * Returns the remote host on whose engine a Docker resource exists, by reading the name of the
  * resource's provider. Returns undefined for a resource on the local engine.
  */
-export const engineHostOf = ({ provider = "" }: Resource): string | undefined =>
+export const engineHostOf = ({ provider = "" }: StoredResource): string | undefined =>
   /RemoteEngine\$pulumi:providers:docker::(.+?)::/.exec(provider)?.[1];
 
-export const isOnEngineOf = (host: string, resource: Resource): boolean =>
+export const isOnEngineOf = (host: string, resource: StoredResource): boolean =>
   engineHostOf(resource) === host;

@@ -1,8 +1,9 @@
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { INTERRUPTED } from "../../../toolchain/interruption.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { goneHosts, withLogins } from "./logins.ts";
 import { pulumi } from "./pulumi.ts";
-import { hostsIn, isOnEngineOf, type Resource, recordedResources, urnsOf } from "./stackExport.ts";
+import { hostsIn, isOnEngineOf, recordedResources, urnsOf } from "./stackExport.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
@@ -53,7 +54,7 @@ async function updateHosts(environment: string): Promise<number> {
 /**
  * Returns the Docker resources whose remote engine does not respond at the address in the state.
  */
-async function onUnreachedEngines(environment: string): Promise<Resource[]> {
+async function onUnreachedEngines(environment: string): Promise<StoredResource[]> {
   const resources = await recordedResources({ stack: environment });
   const hosts = withLogins(environment, hostsIn(resources));
   const sessions = hostSessions(hosts);

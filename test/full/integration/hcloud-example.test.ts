@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { runCommand, sshShell } from "../../../components/internal/shell/hostShell.ts";
-import { parseAssignments } from "../../../components/internal/shell/scriptText.ts";
+import { parseAssignments } from "../../../components/internal/state/variables.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice/PracticeNode.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

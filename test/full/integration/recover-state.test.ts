@@ -12,13 +12,14 @@ import {
 import { hostname } from "node:os";
 import { delimiter, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { nameOf } from "../../../components/internal/state/resource.ts";
 import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { filterByLabels } from "../../../lab/hosts/labels.ts";
 import { orphans, processes } from "../../../lab/hosts/processes.ts";
 import { localHostSession } from "../../../lab/hosts/sessions.ts";
 import { inspectStateFile } from "../../../lab/operate/state/copies.ts";
-import { nameOf, parseExport } from "../../../lab/operate/state/stackExport.ts";
+import { parseExport } from "../../../lab/operate/state/stackExport.ts";
 import { RECORD_TYPE } from "../../../stacks/settings/lastOutputs.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder, locksFolder, stacksFolder } from "../../../toolchain/fileBackend.ts";

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { joinedService } from "../../../components/compose/model/services.ts";
-import { historyOf, type Stored } from "../../../components/compose/plan/history.ts";
+import { historyOf } from "../../../components/compose/plan/history.ts";
 import { planProject } from "../../../components/compose/plan/plan.ts";
 import { recordOf } from "../../../components/compose/plan/record.ts";
 import type {
@@ -12,8 +12,9 @@ import type {
 import type { Project } from "../../../components/compose/read/readProject.ts";
 import { reviewPlan } from "../../../components/compose/review/review.ts";
 import type { FileFacts, Survey } from "../../../components/compose/review/types.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import type { InspectedContainer } from "../../../components/internal/util/inspected.ts";
-import { childUrn } from "../../../components/internal/util/urn.ts";
+import { childUrn, typeIn } from "../../../components/internal/util/urn.ts";
 
 // Simulates the Pulumi state and the engine that a deploy leaves, for tests of the pure review.
 
@@ -26,7 +27,7 @@ const urnOf = (component: string) =>
   `urn:pulumi:dev::site::dockernet:index:ComposeProject::${component}`;
 
 export interface World {
-  readonly state: readonly Stored[];
+  readonly state: readonly StoredResource[];
   /** Undefined if the engine cannot be asked. */
   readonly facts: Survey | undefined;
 }
@@ -79,10 +80,10 @@ export function reviewOf(project: Project, setting: Setting = {}) {
 export function deployed(project: Project, setting: Setting = {}, labels = {}) {
   const plan = planOf(project, setting);
   const { component = "shop" } = setting;
-  const state: Stored[] = [{ urn: urnOf(component) }];
+  const state: StoredResource[] = [{ urn: urnOf(component), type: typeIn(urnOf(component)) }];
   const store = (parent: string, type: string, resource: string, outputs = {}) => {
     const urn = childUrn(parent, type, `${component}-${resource}`);
-    state.push({ urn, outputs });
+    state.push({ urn, type, outputs });
     return urn;
   };
   store(urnOf(component), COMMAND, "record", {

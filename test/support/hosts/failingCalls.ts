@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { onMachine } from "../../../components/host/machines/knock.ts";
-import {
-  machineOf,
-  type Recorded,
-  variablesOf,
-} from "../../../components/host/machines/recorded.ts";
-import { PROBE_MARK } from "../../../components/host/script/probe.ts";
+import { machineOf } from "../../../components/host/machines/recorded.ts";
 import { readFacts } from "../../../components/internal/shell/facts.ts";
 import {
   LOCAL_SHELL,
@@ -14,9 +9,12 @@ import {
   type ScriptShell,
 } from "../../../components/internal/shell/hostShell.ts";
 import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
+import { inPlain } from "../../../components/internal/state/fromExport.ts";
+import { StepIdRecord } from "../../../components/internal/state/records/script.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { PROBE_MARK } from "../../../components/internal/state/scriptRun.ts";
 import { quote } from "../../../components/internal/util/quote.ts";
 import { nameIn } from "../../../components/internal/util/urn.ts";
-import { inPlain } from "../../../lab/recovery/state.ts";
 import type { TestStack } from "../stacks/stack.ts";
 
 // A failed command is not a "no". This file runs the scripts of a healthy stack on their hosts, and
@@ -41,11 +39,11 @@ interface Run {
 }
 
 /** Returns the `HostScript` resources of a stack that can run the verb. */
-async function recordedScripts(stack: TestStack, verb: Verb): Promise<Recorded[]> {
+async function recordedScripts(stack: TestStack, verb: Verb): Promise<StoredResource[]> {
   const { deployment } = await stack.exportStack();
-  const resources: Recorded[] = deployment.resources.map(inPlain);
+  const resources: StoredResource[] = deployment.resources.map(inPlain);
   return resources
-    .filter((resource) => variablesOf(resource).STEP !== undefined)
+    .filter((resource) => StepIdRecord.read(resource) !== undefined)
     .filter(({ outputs }) => verb === "update" || /^holds\(\)/m.test(String(outputs?.stdin)));
 }
 
@@ -70,13 +68,13 @@ export async function assertSurvivesFailingCalls(
 }
 
 /** Returns a line for each call whose failure has led to a wrong result. */
-function failEachCall(script: Recorded, verb: Verb): Promise<string[]> {
+function failEachCall(script: StoredResource, verb: Verb): Promise<string[]> {
   const machine = machineOf(script);
   const failIn = (shell: ScriptShell) => failEachCallIn(shell, script, verb);
   return machine ? onMachine(machine, failIn) : failIn(LOCAL_SHELL);
 }
 
-async function failEachCallIn(shell: ScriptShell, script: Recorded, verb: Verb) {
+async function failEachCallIn(shell: ScriptShell, script: StoredResource, verb: Verb) {
   const variables = assignments({ TRIAL: `/tmp/dockernet-failing-${randomUUID()}` });
   const call = async (line: string) =>
     String((await runScript(shell, `${variables}\n${FUNCTIONS}\n${line}`)).bytes);
@@ -109,7 +107,7 @@ async function failEachCallIn(shell: ScriptShell, script: Recorded, verb: Verb) 
 }
 
 /** Pulumi passes the last output to a probe, and to an update only on request. */
-function textOf({ outputs = {} }: Recorded, verb: Verb): string {
+function textOf({ outputs = {} }: StoredResource, verb: Verb): string {
   const getsOutput = verb === "holds" || outputs.addPreviousOutputInEnv;
   const PULUMI_COMMAND_STDOUT = getsOutput ? String(outputs.stdout) : "";
   return `${assignments({ PULUMI_COMMAND_STDOUT })}\n${outputs.stdin}`;

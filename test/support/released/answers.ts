@@ -1,20 +1,42 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { formerServicesOf } from "../../../components/compose/plan/formerServices.ts";
 import { historyOf } from "../../../components/compose/plan/history.ts";
-import { trialIn } from "../../../components/compose/prove/expect/trial.ts";
 import { deployedMembers } from "../../../components/etcd/args/harmfulFlags.ts";
 import { membersWithout } from "../../../components/etcd/certificates/rotation.ts";
 import { unjoinedMembers } from "../../../components/etcd/members/recordedRoster.ts";
 import { readRoster } from "../../../components/etcd/members/rosterRules.ts";
-import { membersListedBy, nodesListedBy } from "../../../components/host/machines/clusters.ts";
+import { machineOf, nameOfMachine } from "../../../components/host/machines/recorded.ts";
+import { inPlain } from "../../../components/internal/state/fromExport.ts";
 import {
-  machineOf,
-  nameOfMachine,
-  variablesOf,
-} from "../../../components/host/machines/recorded.ts";
-import { isSuperseded, issueIn, leftTokenOf } from "../../../components/host/machines/serials.ts";
-import { storageSerialIn } from "../../../components/host/machines/vmVariables.ts";
-import { recordedOutput } from "../../../components/internal/shell/frame.ts";
+  EtcdCertificatesRecord,
+  EtcdMemberRecord,
+  EtcdQuorumRecord,
+  EtcdRosterRecord,
+} from "../../../components/internal/state/records/etcd.ts";
+import {
+  DockerEngineRecord,
+  GuardRecord,
+} from "../../../components/internal/state/records/host.ts";
+import { probeRecordOf } from "../../../components/internal/state/records/probe.ts";
+import {
+  OwnerRecord,
+  ReceiptRecord,
+  SecretsRecord,
+  StepIdRecord,
+} from "../../../components/internal/state/records/script.ts";
+import {
+  SwarmNodeRecord,
+  SwarmRolesRecord,
+} from "../../../components/internal/state/records/swarm.ts";
+import {
+  isSuperseded,
+  SerialRecord,
+  TokenRecord,
+  VmRecord,
+} from "../../../components/internal/state/records/vm.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import { isCommand } from "../../../components/internal/state/resource.ts";
+import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
 import { digest } from "../../../components/internal/util/digest.ts";
 import { nameIn, typeIn } from "../../../components/internal/util/urn.ts";
 import { handoverProblem } from "../../../components/swarm/cluster/handover.ts";
@@ -23,14 +45,13 @@ import { idsOf } from "../../../lab/operate/orphans/state.ts";
 import { keptDataOf } from "../../../lab/operate/state/keptData.ts";
 import { etcdAdvice } from "../../../lab/recovery/losses.ts";
 import { recordedSwarms } from "../../../lab/recovery/recordedSwarms.ts";
-import { inPlain, type StateResource } from "../../../lab/recovery/state.ts";
 import { recordedOwner } from "../../../stacks/settings/renamed.ts";
 import { decryptedResources } from "./decrypted.ts";
 
 // What the readers of the state answer for the stored state of each release. The answers are kept
 // beside the states, so a renamed variable or a changed reader shows as a changed line.
 
-type State = readonly StateResource[];
+type State = readonly StoredResource[];
 type Answer = readonly [question: string, answer: unknown];
 
 export const recordings = (): string[] =>
@@ -61,9 +82,19 @@ function shortened(_: string, value: unknown): unknown {
 
 const digestOf = (value: unknown) => digest(JSON.stringify(value, shortened));
 const named = (state: State, pattern: RegExp) => state.filter(({ urn }) => pattern.test(urn));
-const each = (question: string, state: State, read: (resource: StateResource) => unknown) =>
+const each = (question: string, state: State, read: (resource: StoredResource) => unknown) =>
   state.map((resource): Answer => [`${question} ${nameIn(resource.urn)}`, read(resource)]);
-const outputOf = ({ outputs }: StateResource) => recordedOutput(String(outputs?.stdout));
+
+const eachRecord = <Values>(
+  question: string,
+  state: State,
+  { read }: { read: (resource: StoredResource) => Values | undefined },
+  answer: (values: Values) => unknown,
+) =>
+  each(question, state, (resource) => {
+    const values = read(resource);
+    return values && answer(values);
+  });
 
 const ofStack = (state: State): Answer[] => [
   ["owner", recordedOwner(state)],
@@ -73,12 +104,12 @@ const ofStack = (state: State): Answer[] => [
 
 function ofMachines(state: State): Answer[] {
   const machines = state.flatMap((resource) => machineOf(resource) ?? []);
-  const tokens = state.flatMap((resource) => leftTokenOf(resource) ?? []);
+  const tokens = TokenRecord.readAll(state);
   return [
     ["machines", [...new Set(machines.map((machine) => nameOfMachine(machine, state)))]],
     ["machine of each resource", digestOf(state.map(machineOf))],
-    ...each("serial step", state, ({ outputs }) => issueIn(outputs?.environment)),
-    ...each("token step", state, leftTokenOf),
+    ...each("serial step", state, SerialRecord.read),
+    ...each("token step", state, TokenRecord.read),
     [
       "superseded",
       tokens.flatMap(({ id, serial }) => [
@@ -90,67 +121,73 @@ function ofMachines(state: State): Answer[] {
 }
 
 function ofSteps(state: State): Answer[] {
-  const scripts = named(state, /command:\w+:Command::/).map(variablesOf);
+  const scripts = state.filter(isCommand);
+  const receipts = scripts.map(ReceiptRecord.read);
   return [
-    ["step ids", digestOf(scripts.map(({ STEP }) => STEP))],
-    ["receipts", digestOf(scripts.map((v) => [v.dockernet_object, v.dockernet_run]))],
-    ["disks", [...new Set(scripts.flatMap((v) => storageSerialIn(v) ?? []))]],
-    [
-      "secret variables",
-      [...new Set(scripts.flatMap((v) => v.dockernet_secrets?.split(" ") ?? []))].filter(Boolean),
-    ],
-    ...each("engine", named(state, /:DockerEngine\$command/), (resource) => {
-      const { OWNER, FORMER_OWNER = "" } = variablesOf(resource);
-      return [OWNER, FORMER_OWNER];
-    }),
-    ...each("volume", named(state, /Command::.*-free$/), (resource) => variablesOf(resource).OWNER),
-    ...each("guard", named(state, /:PortGuard\$command/), (resource) => {
-      const { NAME, OWNER, ADDRESSES, ADMITTED } = variablesOf(resource);
-      return [NAME, OWNER, ADDRESSES?.split(" "), digestOf(ADMITTED?.split("\n"))];
-    }),
-    ...each("probe", named(state, /Command::.*-probe$/), ({ outputs }) => {
-      const text = String(outputs?.stdin);
-      return [/^# (\w+)\n/.exec(text)?.[1], digestOf(trialIn(text) ?? null)];
+    ["step ids", digestOf(scripts.map((script) => StepIdRecord.read(script)?.stepId))],
+    ["receipts", digestOf(receipts.map((receipt) => [receipt?.object, receipt?.run]))],
+    ["disks", [...new Set(VmRecord.readAll(state).flatMap((vm) => vm.storageSerial ?? []))]],
+    ["secret variables", [...new Set(SecretsRecord.readAll(state).flatMap(({ names }) => names))]],
+    ...eachRecord("engine", state, DockerEngineRecord, (engine) => [
+      engine.owner,
+      engine.formerOwner,
+    ]),
+    ...eachRecord("volume", named(state, /-free$/), OwnerRecord, ({ owner }) => owner),
+    ...eachRecord("guard", state, GuardRecord, ({ claimName, owner, addresses, admitted }) => [
+      claimName,
+      owner,
+      addresses,
+      digestOf(admitted),
+    ]),
+    ...each("probe", named(state, /Command::.*-probe$/), (step) => {
+      const { subject, trial = null } = probeRecordOf(scriptRunOf(step));
+      return [subject, digestOf(trial)];
     }),
   ];
 }
 
 function ofEtcd(state: State): Answer[] {
-  const runs = state.map(variablesOf);
-  const members = runs.filter(({ PEER_PORT }) => PEER_PORT !== undefined);
-  const [lastMember] = named(state, /:EtcdMember\$.*command:remote/).slice(-1);
+  const members = EtcdMemberRecord.readAll(state);
+  const deployed = deployedMembers(state, members[0]?.token, []);
+  const lastMember = state.findLast(EtcdMemberRecord.read);
   return [
-    ["etcd members", members.map((v) => [v.NAME, v.TOKEN, v.ADDRESS, Number(v.PEER_PORT), v.DISK])],
-    ["etcd flags", deployedMembers(runs, members[0]?.TOKEN, [])],
-    ["members with another CA", membersWithout("other", runs)],
+    [
+      "etcd members",
+      members.map((one) => [one.memberName, one.token, one.address, one.peerPort, one.disk]),
+    ],
+    ["etcd flags", deployed.map(({ memberName, flags }) => ({ memberName, flags }))],
+    ["members with another CA", membersWithout("other", members)],
     ["advice after a loss", etcdAdvice(state.filter((resource) => resource !== lastMember)).length],
-    ...each("quorum", named(state, /Command::etcd-quorum@/), (resource) => {
-      const { TOKEN, ROSTER } = variablesOf(resource);
-      return [membersListedBy(resource), TOKEN, ROSTER];
-    }),
-    ...each("roster", named(state, /Command::etcd-roster$/), (resource) => {
-      const listed = readRoster(outputOf(resource)).members;
+    ...eachRecord("quorum", state, EtcdQuorumRecord, (quorum) => [
+      quorum.members,
+      quorum.token,
+      quorum.rosterDigest,
+    ]),
+    ...eachRecord("roster", state, EtcdRosterRecord, ({ text, isUnproven }) => {
+      const listed = readRoster(text).members;
       const names = listed.map(({ memberName }) => memberName);
       const moved = listed.map((member, index) => (index ? { ...member, hostId: "new" } : member));
       return {
-        isOfEarlierRelease: variablesOf(resource).TEXT === undefined,
+        isOfEarlierRelease: isUnproven,
         unjoined: [
-          unjoinedMembers(listed, runs, []),
-          unjoinedMembers(moved, runs, []),
-          unjoinedMembers(moved, runs, names),
+          unjoinedMembers(listed, members, []),
+          unjoinedMembers(moved, members, []),
+          unjoinedMembers(moved, members, names),
         ],
       };
     }),
-    ...each("certificates", named(state, /Command::etcd-certificates$/), (resource) => {
-      const { TOKEN, ROTATION, DISCARDED = "", KEEPS_CA = "" } = variablesOf(resource);
-      return [TOKEN, ROTATION, DISCARDED, KEEPS_CA];
-    }),
+    ...eachRecord(
+      "certificates",
+      state,
+      EtcdCertificatesRecord,
+      ({ token, rotation, discarded, keepsCa }) => [token, rotation, discarded, keepsCa],
+    ),
   ];
 }
 
 function ofSwarms(state: State): Answer[] {
   const newcomer = [{ nodeName: "new", address: "198.51.100.7", role: "manager" }];
-  const nodes = named(state, /:SwarmCluster\$command/).filter((one) => variablesOf(one).ADDRESS);
+  const first = SwarmNodeRecord.readAll(state).find(({ isFirstManager }) => isFirstManager);
   return [
     [
       "swarms",
@@ -161,14 +198,17 @@ function ofSwarms(state: State): Answer[] {
     ],
     ["undeclared nodes", undeclaredNodeIds(state, "swarm", [])],
     ["handover is refused", handoverProblem(state, "swarm", newcomer, undefined) !== undefined],
-    ...each("roles", named(state, /Command::swarm-roles(@|$)/), (resource) => {
-      const { CLUSTER, LEAVERS = "" } = variablesOf(resource);
-      return [CLUSTER, nodesListedBy(resource), LEAVERS];
-    }),
-    ...each("node", nodes, (resource) => {
-      const { CLUSTER, JOIN, POOLS, REMOVED = "" } = variablesOf(resource);
-      return [CLUSTER ?? /^cluster (\w+)$/m.exec(outputOf(resource))?.[1], JOIN, POOLS, REMOVED];
-    }),
+    ...eachRecord("roles", state, SwarmRolesRecord, ({ clusterId, nodes, leaverIds }) => [
+      clusterId,
+      nodes,
+      leaverIds.join(" "),
+    ]),
+    ...eachRecord("node", state, SwarmNodeRecord, (node) => [
+      node.clusterId,
+      node.isFirstManager ? null : first?.address,
+      node.pools.join(" "),
+      node.removedId,
+    ]),
   ];
 }
 

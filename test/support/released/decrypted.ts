@@ -1,11 +1,11 @@
 import { createDecipheriv, pbkdf2Sync } from "node:crypto";
-import type { StateResource } from "../../../lab/recovery/state.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { readStored } from "./stored.ts";
 
 const bytes = (text = "") => Buffer.from(text, "base64");
 
 /** Returns the resources of a recording, as `pulumi stack export --show-secrets` prints them. */
-export function decryptedResources(recording: string): StateResource[] {
+export function decryptedResources(recording: string): StoredResource[] {
   const { state, passphrase } = readStored(recording);
   const [, salt] = JSON.parse(state).deployment.secrets_providers.state.salt.split(":");
   const key = pbkdf2Sync(passphrase, bytes(salt), 1_000_000, 32, "sha256");

@@ -3,10 +3,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFileSync, globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice/PracticeNode.ts";
-import type { StateResource } from "../../../lab/recovery/state.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
 import { bareImage, preparedImage, type Release } from "../hosts/bareHosts.ts";
 import { PUBLIC_SUBNET } from "../hosts/publicSide.ts";
@@ -220,7 +220,7 @@ export async function makeVmProject(names: readonly string[], options: Options =
       await once(update, "exit");
       assert.ok(isInterrupted, printed);
     },
-    resources: async (): Promise<StateResource[]> =>
+    resources: async (): Promise<StoredResource[]> =>
       JSON.parse(await runs("pulumi stack export")).deployment.resources ?? [],
     isLocked: () => globSync(join(backend, ".pulumi/locks/**/*.json")).length > 0,
     hasPendingOperations: () => readFileSync(stateFile, "utf8").includes('"pending_operations"'),

@@ -1,5 +1,5 @@
 import { assignments } from "../../../components/internal/shell/scriptText.ts";
-import type { StateResource } from "../../../lab/recovery/state.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 
 const SWARM = "urn:pulumi:production::shop::dockernet:index:SwarmCluster";
 
@@ -13,7 +13,7 @@ export const swarmScript = (
   number: number,
   variables: Record<string, string>,
   { stdout = "", within = "" } = {},
-): StateResource => ({
+): StoredResource => ({
   urn: `${SWARM}${within}$command:remote:Command::swarm-${name}`,
   type: "command:remote:Command",
   parent: `${SWARM}::swarm`,
@@ -28,7 +28,7 @@ export const swarmScript = (
 export function recordedSwarm(
   roles: readonly string[],
   addressOf = privateAddress,
-): StateResource[] {
+): StoredResource[] {
   const nodes = roles.map((role, index) => ({ role, number: index + 1 }));
   const lines = nodes.map(({ role, number }) => `${nodeId(number)} node${number} ${role} active`);
   const scripts = nodes.flatMap(({ role, number }) => {

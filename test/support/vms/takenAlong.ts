@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { nameIn } from "../../../components/internal/util/urn.ts";
-import { referenceTo, type StateResource } from "../../../lab/recovery/state.ts";
+import { referenceTo } from "../../../lab/recovery/state.ts";
 
 // Predicts from a state's recorded dependencies what Pulumi deletes before it deletes a resource in
 // order to replace that resource. Every input of a Docker object counts as replacing.
 
-type State = readonly (StateResource & { readonly ignoreChanges?: readonly string[] })[];
+type State = readonly (StoredResource & { readonly ignoreChanges?: readonly string[] })[];
 
 function replacingInputsOf({
   type,
@@ -18,7 +19,7 @@ function replacingInputsOf({
 }
 
 /** Returns the resources that go with the resource of this name or URN, which is replaced old first. */
-export function takenAlong(state: State, name: string): StateResource[] {
+export function takenAlong(state: State, name: string): StoredResource[] {
   const taken = state.filter(({ urn }) => urn === name || nameIn(urn) === name);
   assert.equal(taken.length, 1, name);
   const isTaken = (urn: string | undefined) => taken.some((each) => each.urn === urn);
@@ -35,11 +36,11 @@ export function takenAlong(state: State, name: string): StateResource[] {
 }
 
 /** Returns the VM of program.ts that a resource is on; undefined for the workstation. */
-function vmOf({ urn, deletedWith }: StateResource): string | undefined {
+function vmOf({ urn, deletedWith }: StoredResource): string | undefined {
   return deletedWith ? nameIn(deletedWith).replace(/^vm-/, "") : /@(\w+)$/.exec(urn)?.[1];
 }
 
-const described = ({ type, urn }: StateResource) => `${type.split(":").at(-1)} ${nameIn(urn)}`;
+const described = ({ type, urn }: StoredResource) => `${type.split(":").at(-1)} ${nameIn(urn)}`;
 
 /** Lists, for each VM, what the VM's replacement would delete on the other VMs. */
 export function harmToOtherVms(state: State): Record<string, string[]> {
@@ -50,7 +51,7 @@ export function harmToOtherVms(state: State): Record<string, string[]> {
 }
 
 /** Volumes, the records of their names, and every script, whose `down` might remove data. */
-const mayHoldData = ({ type, urn }: StateResource): boolean =>
+const mayHoldData = ({ type, urn }: StoredResource): boolean =>
   /Volume$|remote:Command$/.test(type) || /-(volumes|record|creation|certificates)$/.test(urn);
 
 /** Lists the data that the replacement of the resource `unrelated` would delete. */

@@ -9,8 +9,9 @@ import {
   withoutLostData,
 } from "../../../components/compose/review/lostData.ts";
 import { withoutDependencies } from "../../../components/internal/pulumi/gated.ts";
+import { inPlain } from "../../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { nameIn, typeIn } from "../../../components/internal/util/urn.ts";
-import { inPlain, type StateResource } from "../../../lab/recovery/state.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
 import { decryptedResources } from "../../support/released/decrypted.ts";
@@ -46,7 +47,7 @@ function outputsOf({ name, inputs }: Registered) {
 }
 
 /** Runs the program with its own VMs under Pulumi's mocks, and returns the state to be expected. */
-async function mockedState(): Promise<StateResource[]> {
+async function mockedState(): Promise<StoredResource[]> {
   const folder = scratchFolder();
   const program = readFileSync(join(PROJECT, "test/support/vms/program.ts"), "utf8")
     .replace("../../../components/index.ts", join(PROJECT, "components/index.ts"))
@@ -69,16 +70,16 @@ async function mockedState(): Promise<StateResource[]> {
   return state;
 }
 
-function historyIn(state: readonly StateResource[]) {
+function historyIn(state: readonly StoredResource[]) {
   const projects = state.filter(({ urn }) => typeIn(urn) === "dockernet:index:ComposeProject");
   const urns = projects.map(({ urn }) => urn);
   return historyOf(urns, state.map(inPlain));
 }
 
-const namesOf = (resources: readonly StateResource[]) => resources.map(({ urn }) => nameIn(urn));
+const namesOf = (resources: readonly StoredResource[]) => resources.map(({ urn }) => nameIn(urn));
 
 describe("a program that creates its VMs, and uses every component on them", () => {
-  let state: StateResource[];
+  let state: StoredResource[];
   before(async () => {
     state = await mockedState();
   });
@@ -121,7 +122,7 @@ describe("a program that creates its VMs, and uses every component on them", () 
 });
 
 describe("the state that 1.3.0 has recorded for that program", () => {
-  let state: StateResource[];
+  let state: StoredResource[];
   before(() => {
     state = decryptedResources(vmsRecording("e13297f7"));
   });
@@ -163,7 +164,7 @@ describe("the state that 1.4.0 has recorded for that program, after an accepted 
     const former = history.record?.vms?.s2 ?? assert.fail("no VM is recorded");
     const lost = dataLostOn("s2", former, { volume: "new", folder: "new" }, history);
     const lostContainers = containersLosing(lost, history);
-    const expectingVolumes = (resources: readonly StateResource[]) =>
+    const expectingVolumes = (resources: readonly StoredResource[]) =>
       [...withoutLostData(historyIn(resources), lostContainers).containers]
         .filter(([, { hasBeenReady }]) => hasBeenReady)
         .map(([resource]) => resource)

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { nodeId } from "../../../components/internal/util/nodeId.ts";
 import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
 import { expectedContainerOf } from "../../../lab/verify/findings/expected.ts";
@@ -8,7 +9,6 @@ import { pathBetween } from "../../../lab/verify/topology/paths.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
-import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { naming } from "../../support/assertions.ts";
 import { writeProject } from "../../support/compose/projects.ts";
 import { scratchFolder } from "../../support/workshop.ts";
@@ -59,14 +59,14 @@ describe("the app lab, which runs a Compose project", function () {
       ]),
     );
   }
-  const fitted = (settings: Record<string, string>, state: readonly ExistingResource[] = []) =>
+  const fitted = (settings: Record<string, string>, state: readonly StoredResource[] = []) =>
     fitToState(parseConfig({ project: "dockernet", stack: "vms" }, settings), state);
 
   /**
    * Returns the Compose project's resources in the Pulumi state after a mocked `pulumi up` with
    * `settings`.
    */
-  async function stateAfter(settings: Record<string, string>): Promise<ExistingResource[]> {
+  async function stateAfter(settings: Record<string, string>): Promise<StoredResource[]> {
     const { seen, requests } = await buildWithMocks("vms", settings);
     const project = "urn:pulumi:vms::dockernet::dockernet:index:ComposeProject";
     return requests.map((request) => {

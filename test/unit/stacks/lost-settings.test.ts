@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
+import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { lostSettingsProblem } from "../../../stacks/settings/displaced.ts";
-import type { ExistingResource } from "../../../stacks/settings/lastOutputs.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";
 import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
 
-const stateOf = (commit: string): ExistingResource[] =>
+const stateOf = (commit: string): StoredResource[] =>
   JSON.parse(readStored(commit).state).deployment.resources;
 
-function problemOf(stack: string, own: Record<string, string>, state: readonly ExistingResource[]) {
+function problemOf(stack: string, own: Record<string, string>, state: readonly StoredResource[]) {
   const config = parseConfig({ project: "dockernet", stack }, withPreset(stack, own));
   return lostSettingsProblem({ ...config, given: Object.keys(own) }, state);
 }
 
-const resource = (types: string, name: string, outputs = {}): ExistingResource => ({
+const resource = (types: string, name: string, outputs = {}): StoredResource => ({
   urn: `urn:pulumi:swarm::dockernet::${types}::${name}`,
   type: types.split("$").at(-1) ?? "",
   outputs,
@@ -67,7 +67,7 @@ describe("the guard against default settings replacing a lost settings file", ()
 });
 
 describe("the list of data that an update would delete", () => {
-  const names = (op: string, state: readonly ExistingResource[]) =>
+  const names = (op: string, state: readonly StoredResource[]) =>
     deletedBy(state.map(({ urn }) => ({ op, urn }))).map((each) => each.split(" ").at(-1));
 
   for (const { commit } of RELEASES) {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
 import { renamedStackProblem } from "../../../components/container/volume/renamedStack.ts";
-import { parseAssignments } from "../../../components/internal/shell/scriptText.ts";
+import { parseAssignments } from "../../../components/internal/state/variables.ts";
 import { nameIn } from "../../../components/internal/util/urn.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { composeCommand, writeFiles } from "../../support/compose/projects.ts";

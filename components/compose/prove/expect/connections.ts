@@ -2,17 +2,17 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Outcome } from "../../../container/declare/release.ts";
 import type { Engine } from "../../../host/engine/engine.ts";
 import { reportDrift, reportUnknown } from "../../../internal/pulumi/probing.ts";
+import type { ProbeRecord } from "../../../internal/state/records/probe.ts";
 import { digest } from "../../../internal/util/digest.ts";
 import { causeOf } from "../../../internal/util/userError.ts";
 import { ProbeFailure } from "../../../reachability/connect.ts";
-import { type LastProbe, lastProbeOf } from "../../../reachability/probeStep.ts";
+import { lastProbeOf } from "../../../reachability/probeStep.ts";
 import { type End, EndProblem, questionBetween, readEnd } from "../../../reachability/question.ts";
 import type { ExplainCommand } from "../../../reachability/violations.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
 import { fixFor } from "../obstacles.ts";
 import {
   announceProbeStep,
-  hasProbed,
   keepProbeStep,
   probeImageOf,
   runProbeStep,
@@ -20,7 +20,7 @@ import {
 } from "../scripts.ts";
 import { explainCommandFrom, type Surroundings } from "../surroundings.ts";
 import type { Expectation } from "./expectations.ts";
-import { failedPairsOf, type Pair, type Trial, trialIn, trialScript } from "./trial.ts";
+import { failedPairsOf, type Pair, type Trial, trialScript } from "./trial.ts";
 
 interface Ends {
   readonly senders: readonly End<Engine>[];
@@ -85,12 +85,12 @@ async function hasDrifted(
   component: pulumi.Resource,
   outcomes: Outcomes,
   expectation: Expectation,
-  last: LastProbe,
+  last: ProbeRecord,
 ): Promise<boolean> {
   try {
     const ends = await endsOf(outcomes, expectation);
     if (stillHolds(last, ends)) return false;
-    if (hasProbed(last, subjectOf(ends)))
+    if (last.subject === subjectOf(ends))
       await reportDrift(
         `${expectation.key}: the last probe has failed, so the probe runs again`,
         component,
@@ -125,9 +125,9 @@ const subjectOf = ({ senders, targets }: Ends): string =>
     })),
   );
 
-function stillHolds(last: LastProbe | undefined, ends: Ends): boolean {
-  const trial = hasProbed(last, subjectOf(ends)) && trialIn(last?.stdin ?? "");
-  return trial ? failureOf(trial, last?.stdout ?? "", () => "") === undefined : false;
+function stillHolds(last: ProbeRecord | undefined, ends: Ends): boolean {
+  if (!last?.trial || last.subject !== subjectOf(ends)) return false;
+  return failureOf(last.trial as Trial, last.output, () => "") === undefined;
 }
 
 async function trialOf(

@@ -1,5 +1,6 @@
 import type { Engine } from "../../../host/engine/engine.ts";
 import { readScriptWithoutComments } from "../../../internal/shell/scriptText.ts";
+import { trialLine } from "../../../internal/state/records/probe.ts";
 import { quote } from "../../../internal/util/quote.ts";
 import {
   connectCommand,
@@ -104,7 +105,7 @@ export function trialScript(
     hereDocument([...preambleFor(engine, image), TRIAL, ...lines]);
   const ofTarget = inBatches(targetLines(trial, image));
   const ofSender = inBatches(senderLines(trial, image));
-  const record = `${RECORD}${JSON.stringify(trial)}`;
+  const record = trialLine(trial);
   if (sender === target)
     return [record, `${shellCodeOf(sender)} ${scriptFor(sender, [...ofTarget, ...ofSender])}`];
   // Both logins start at once, but the sender's shell gets its script only after the target's probes.
@@ -115,14 +116,6 @@ export function trialScript(
     `cat ${scriptFor(sender, ofSender)}`,
     `} | ${shellCodeOf(sender)} | ${HOLD_BACK}`,
   ];
-}
-
-/** A later update judges the output again, when the containers may have other addresses. */
-const RECORD = "# trial ";
-
-export function trialIn(script: string): Trial | undefined {
-  const line = script.split("\n").find((each) => each.startsWith(RECORD));
-  return line === undefined ? undefined : JSON.parse(line.slice(RECORD.length));
 }
 
 export interface FailedPair {

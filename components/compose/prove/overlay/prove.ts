@@ -14,7 +14,6 @@ import { fixFor } from "../obstacles.ts";
 import type { PathTests } from "../pathTests.ts";
 import {
   announceProbeStep,
-  hasProbed,
   keepProbeStep,
   probeImageOf,
   runProbeStep,
@@ -50,10 +49,10 @@ export async function proveOverlay(
   const known = await valueIfKnown({ id, hosts, hostKeys });
   if (!known?.id) return isPreview ? announceProbeStep(component, step) : keep();
   const subject = digest(known);
-  const hasCarried = pairResultsIn(last?.stdout ?? "", hosts).every(
+  const hasCarried = pairResultsIn(last?.output ?? "", hosts).every(
     ({ fate }) => fate === "carried",
   );
-  if (hasProbed(last, subject) && hasCarried) return keep();
+  if (last?.subject === subject && hasCarried) return keep();
 
   const engines = await Promise.all(hosts.map((host) => engineOn(surroundings, host)));
   if (!engines.every((engine) => engine !== undefined))

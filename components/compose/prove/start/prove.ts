@@ -3,9 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { isLab } from "../../../internal/pulumi/commandLines.ts";
 import { commandOptions } from "../../../internal/pulumi/commandProvider.ts";
 import { logWarning } from "../../../internal/pulumi/log.ts";
-import { recordedChild } from "../../../internal/pulumi/recorded.ts";
 import { connection, possibleUrns, refusal, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
 import { awaitSharedLogin } from "../../../internal/shell/sharedLogin.ts";
+import { lastRunOfChild } from "../../../internal/state/fromSdk.ts";
 import { abridged } from "../../../internal/util/lists.ts";
 import { lastProbeOf } from "../../../reachability/probeStep.ts";
 import { hostSuffix } from "../../plan/resourceNames.ts";
@@ -156,7 +156,7 @@ async function declareCleanUp(
   trial: StartTrial | undefined,
 ): Promise<void> {
   const { component, name } = context;
-  const last = await recordedChild(await possibleUrns(component), "command:local:Command", suffix);
+  const last = await lastRunOfChild(await possibleUrns(component), suffix);
   if (!trial && !last) return;
   const { options, ssh } = connected.connectionTo(site.host);
   const dependsOn = [record, options.provider ?? []].flat();

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { probesOn } from "../../../internal/pulumi/probing.ts";
-import { recordedState } from "../../../internal/pulumi/recorded.ts";
 import { connection, valueIfKnown, watchFailures } from "../../../internal/pulumi/sdk.ts";
+import { recordedState } from "../../../internal/state/fromSdk.ts";
+import type { Issue } from "../../../internal/state/records/vm.ts";
 import { hasTrustedId, type SshHost } from "../../machines/host.ts";
 import { machineOf } from "../../machines/recorded.ts";
-import type { Issue } from "../../machines/serials.ts";
 import { expectedTraces } from "../../machines/traces.ts";
 import { awaitBoot, type Boot } from "../boot.ts";
 import { commandLoginOf, sessionOf } from "../commandLogin.ts";

@@ -1,14 +1,17 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { recordedOfType, recordedState } from "../../../internal/pulumi/recorded.ts";
 import { possibleUrns } from "../../../internal/pulumi/sdk.ts";
+import { recordedState } from "../../../internal/state/fromSdk.ts";
+import type { Issue, LeftToken } from "../../../internal/state/records/vm.ts";
+import {
+  REMOTE_ENGINE,
+  remoteEngineRecordOf,
+  SerialRecord,
+  TokenRecord,
+  VmRecord,
+} from "../../../internal/state/records/vm.ts";
+import type { StoredResource } from "../../../internal/state/resource.ts";
+import { LOCAL_COMMAND, REMOTE_COMMAND } from "../../../internal/state/resource.ts";
 import { childUrn, nameIn, typeIn } from "../../../internal/util/urn.ts";
-import { REMOTE_COMMAND, type Recorded } from "../../machines/recorded.ts";
-import { type Issue, issueIn, type LeftToken, leftTokenOf } from "../../machines/serials.ts";
-import { serialIn } from "../../machines/vmVariables.ts";
-import { recordedVariables } from "../lastRun.ts";
-
-const LOCAL_COMMAND = "command:local:Command";
-export const REMOTE_ENGINE = "dockernet:index:RemoteEngine";
 
 /** What the state has about a VM or a disk of the program. */
 export interface ResourceRecord {
@@ -29,16 +32,16 @@ export async function recordOf(
   id: string | undefined,
 ): Promise<ResourceRecord> {
   const [urns, state] = await Promise.all([possibleUrns(resource), recordedState()]);
-  const childOf = (type: string, suffix: string): Recorded | undefined =>
+  const childOf = (type: string, suffix: string): StoredResource | undefined =>
     state.find(({ urn }) =>
       urns.some((each) => urn === childUrn(each, type, nameIn(each) + suffix)),
     );
   const [ownUrn = ""] = urns;
   const serialStep = childOf(LOCAL_COMMAND, "-serial") ?? serialStepOfRenamed(ownUrn, id, state);
-  const issued = issueIn(serialStep?.outputs?.environment);
+  const issued = SerialRecord.read(serialStep);
   const tokenStep =
     childOf(REMOTE_COMMAND, "-token") ??
-    (issued && state.find((each) => leftTokenOf(each)?.issuedToken === issued.token));
+    (issued && state.find((each) => TokenRecord.read(each)?.issuedToken === issued.token));
   const isInState = state.some(({ urn }) => urns.includes(urn));
   return {
     name: nameIn(ownUrn),
@@ -46,7 +49,7 @@ export async function recordOf(
     isAdopted: !issued && !tokenStep && (isInState || (id !== undefined && (await isUsed(id)))),
     issued,
     serialUrn: serialStep?.urn,
-    left: tokenStep && leftTokenOf(tokenStep),
+    left: TokenRecord.read(tokenStep),
     tokenUrn: tokenStep?.urn,
   };
 }
@@ -55,29 +58,19 @@ export async function recordOf(
 function serialStepOfRenamed(
   resourceUrn: string,
   id: string | undefined,
-  state: readonly Recorded[],
-): Recorded | undefined {
+  state: readonly StoredResource[],
+): StoredResource | undefined {
   const stepUrns = state.map(({ urn }) => childUrn(urn, LOCAL_COMMAND, `${nameIn(urn)}-serial`));
   const types = `${typeIn(resourceUrn)}$${LOCAL_COMMAND}::`;
   return state
-    .filter(({ outputs }) => id !== undefined && issueIn(outputs?.environment)?.id === id)
+    .filter((each) => id !== undefined && SerialRecord.read(each)?.id === id)
     .find(({ urn }) => urn.includes(types) && !stepUrns.includes(urn));
 }
 
-/** The outputs of a `RemoteEngine`. */
-export interface RecordedEngine {
-  readonly vmSerial: string;
-  /** 1.4.0 has this output instead of `vmSerial`. */
-  readonly vmId: string;
-  readonly vmTrigger: string;
-}
-
-export const serialOfEngine = ({ vmSerial, vmId }: Partial<RecordedEngine>): string | undefined =>
-  vmSerial ?? vmId;
-
 /** True if an earlier update has reached the machine with this serial. */
 export async function isUsed(serial: string): Promise<boolean> {
-  const scripts = await recordedVariables();
-  const engines = await recordedOfType<RecordedEngine>(REMOTE_ENGINE);
-  return [...scripts.map(serialIn), ...engines.map(serialOfEngine)].includes(serial);
+  const state = await recordedState();
+  const engines = state.filter(({ type }) => type === REMOTE_ENGINE).map(remoteEngineRecordOf);
+  if (engines.some(({ vmSerial }) => vmSerial === serial)) return true;
+  return VmRecord.readAll(state).some((vm) => vm.serial === serial);
 }

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Issue, LeftToken } from "../../machines/serials.ts";
+import type { Issue, LeftToken } from "../../../internal/state/records/vm.ts";
 
 // Decides from Pulumi's steps and a machine's answer which machine is behind a cloud's id.
 

@@ -3,7 +3,8 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions, ensureCommandProvider } from "../../../internal/pulumi/commandProvider.ts";
 import { unknown, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
-import { type Issue, issueIn } from "../../machines/serials.ts";
+import type { Issue } from "../../../internal/state/records/vm.ts";
+import { SerialRecord } from "../../../internal/state/records/vm.ts";
 import type { ResourceRecord } from "./record.ts";
 import { issueOf, successorOf } from "./rules.ts";
 
@@ -20,7 +21,7 @@ export async function declareSerialStep(
   const offered = id === undefined ? undefined : nextIssue(id, record);
   // The first issue is random, so a preview's issue would differ from the update's issue.
   const isFirstPreview = !record.issued && pulumi.runtime.isDryRun();
-  const variables = offered && !isFirstPreview ? variablesOf(offered) : unknown;
+  const variables = offered && !isFirstPreview ? SerialRecord.format(offered) : unknown;
   ensureCommandProvider(resource, record.name);
   const step = new local.Command(
     `${record.name}-serial`,
@@ -35,7 +36,7 @@ export async function declareSerialStep(
       deletedWith: resource,
     },
   );
-  const issued = issueIn(await valueIfKnown(step.environment));
+  const issued = SerialRecord.parse(await valueIfKnown(step.environment));
   // `--target` may have skipped the step.
   return issued?.id === id ? issued : offered;
 }
@@ -45,12 +46,6 @@ function nextIssue(id: string, { issued, isAdopted }: ResourceRecord): Issue {
   const first = issueOf(id, randomBytes(24).toString("hex"));
   return isAdopted ? { ...first, serial: id } : first;
 }
-
-const variablesOf = ({ id, serial, token }: Issue): Record<string, string> => ({
-  DOCKERNET_ID: id,
-  DOCKERNET_SERIAL: serial,
-  DOCKERNET_TOKEN: token,
-});
 
 /** A step that inherited `protect` would still refuse the replacement of an unprotected VM. */
 export const stepOptions = (

@@ -2,8 +2,9 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { unknown, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
 import { assignments, readScriptWithoutComments } from "../../../internal/shell/scriptText.ts";
+import type { Issue, LeftToken } from "../../../internal/state/records/vm.ts";
+import { TokenRecord } from "../../../internal/state/records/vm.ts";
 import type { SshHost } from "../../machines/host.ts";
-import type { Issue, LeftToken } from "../../machines/serials.ts";
 import { commandConnection, REMOTE_INPUTS } from "../commandConnection.ts";
 import type { ResourceRecord } from "./record.ts";
 import { stepOptions } from "./serialStep.ts";
@@ -88,13 +89,4 @@ function declareStep({ host, vm, record }: TokenStep, token: string, text: strin
   );
 }
 
-function textOf({ id, serial, token, issuedToken, formerToken }: LeftToken): string {
-  const variables = {
-    MACHINE: id,
-    dockernet_machine: serial,
-    dockernet_token: token,
-    dockernet_issued_token: issuedToken,
-    dockernet_former_token: formerToken,
-  };
-  return `${assignments(variables)}\n${SCRIPT}`;
-}
+const textOf = (left: LeftToken): string => `${assignments(TokenRecord.format(left))}\n${SCRIPT}`;

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { historyOf, type Stored } from "../../../../components/compose/plan/history.ts";
+import { historyOf } from "../../../../components/compose/plan/history.ts";
 import { recordOf } from "../../../../components/compose/plan/record.ts";
 import { readProject } from "../../../../components/compose/read/readProject.ts";
 import { renamedStackProblems } from "../../../../components/compose/review/renamedStack.ts";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import { CREATOR_LABEL } from "../../../../components/internal/util/identity.ts";
 import { typeIn } from "../../../../components/internal/util/urn.ts";
 import { naming } from "../../../support/assertions.ts";
@@ -32,7 +33,7 @@ function projectOf({ projectName, hostFolder, service, volume }: ReturnType<Prog
   };
 }
 
-function stateOf(program: Program, { recorded, creator }: Evidence): Stored[] {
+function stateOf(program: Program, { recorded, creator }: Evidence): StoredResource[] {
   const { project, hostFolder } = projectOf(program("production"));
   const RECORD = JSON.stringify({ ...recordOf(planOf(project, { hostFolder })), owner: recorded });
   const labels = creator ? [{ label: CREATOR_LABEL, value: creator }] : [];

@@ -529,7 +529,7 @@ describe("the review of a Compose plan", function () {
       const outputs = { labels, mounts: [{ type: "volume", source: "shop_data" }] };
       const survivor = deployed(shop({ db: {} }), { placement })
         .state.filter(({ urn }) => urn.endsWith("-db-1-node2"))
-        .map(({ urn }) => ({ urn, outputs }));
+        .map((resource) => ({ ...resource, outputs }));
       const state = [...deployed(shop({ web: {} }), { placement }).state, ...survivor];
       assertRefused(reviewOf(shop({ postgres: DATA }), { state, placement }), "moved", "shop_data");
     });

@@ -94,8 +94,8 @@ describe("the certificates of an etcd cluster", () => {
   it("keep their CA if a rotation is taken back before it has reached every member", () => {
     const interrupted = printed({ ROTATION: "2027" }, first);
     const { ca } = readCertificates(interrupted);
-    const member = (NAME: string, CA: string) => ({ NAME, CA, PEER_PORT: "2380" });
-    const runs = [member("node1", ca), member("node2", made.ca), { NAME: "engine", CA: made.ca }];
+    const member = (memberName: string, ca: string) => ({ memberName, ca });
+    const runs = [member("node1", ca), member("node2", made.ca), member("without-tls", "")];
     assert.deepEqual(membersWithout(ca, runs), ["node2"]);
     assert.equal(readCertificates(printed({ KEEPS_CA: "yes" }, interrupted)).ca, ca);
   });

@@ -1,10 +1,19 @@
 import assert from "node:assert/strict";
-import {
-  formatEtcdFlags,
-  parseEtcdFlags,
-  slownessOf,
-} from "../../../../components/etcd/args/flags.ts";
+import { slownessOf } from "../../../../components/etcd/args/flags.ts";
 import { deployedMembers, judgeFlags } from "../../../../components/etcd/args/harmfulFlags.ts";
+import { EtcdMemberRecord } from "../../../../components/internal/state/records/etcd.ts";
+import { storedStep } from "../../../support/stacks/storedSteps.ts";
+
+const MEMBER = {
+  memberName: "a",
+  token: "t",
+  address: "10.0.0.1",
+  peerPort: 2380,
+  flags: {},
+  ca: "",
+};
+const parseEtcdFlags = (FLAGS: string) =>
+  EtcdMemberRecord.parse({ ...EtcdMemberRecord.format(MEMBER), FLAGS })?.flags ?? assert.fail();
 
 function judged(flags: string, ...deployed: string[]) {
   const members = deployed.map((text, index) => ({
@@ -91,33 +100,39 @@ describe("additional flags of etcd", () => {
 
   describe("of the members in the state", () => {
     const token = "etcd-0123456789ab";
-    const runs: Record<string, string>[] = [
-      { TOKEN: token, NAME: "a", FLAGS: "" },
-      { TOKEN: token, NAME: "b", FLAGS: "--wal-dir=/wal" },
-      { TOKEN: token, NAME: "a" },
-      { TOKEN: "etcd-ba9876543210", NAME: "a", FLAGS: "--proxy=on" },
-      { NAME: "a", FLAGS: "--proxy=on" },
+    const run = (component: string, values: object) =>
+      storedStep(component, "etcd-a", EtcdMemberRecord.format({ ...MEMBER, token, ...values }));
+    const runs = [
+      run("EtcdMember", {}),
+      run("EtcdMember", { memberName: "b", flags: { "wal-dir": "/wal" } }),
+      run("EtcdMember", { token: "etcd-ba9876543210", flags: { proxy: "on" } }),
+      run("EtcdCluster", { flags: { proxy: "on" } }),
     ];
+    const deployed = (token: string | undefined, names: string[]) =>
+      deployedMembers(runs, token, names).map(({ memberName, flags }) => ({ memberName, flags }));
     const a = { memberName: "a", flags: {} };
     const b = { memberName: "b", flags: { "wal-dir": "/wal" } };
 
     it("only the staying members of this cluster count", () => {
-      assert.deepEqual(deployedMembers(runs, token, ["a", "b"]), [a, b]);
-      assert.deepEqual(deployedMembers(runs, token, ["a", "c"]), [a]);
+      assert.deepEqual(deployed(token, ["a", "b"]), [a, b]);
+      assert.deepEqual(deployed(token, ["a", "c"]), [a]);
     });
 
     it("all members count if every name changes", () => {
-      assert.deepEqual(deployedMembers(runs, token, ["c", "d"]), [a, b]);
+      assert.deepEqual(deployed(token, ["c", "d"]), [a, b]);
     });
 
     it("no member counts for a new cluster", () => {
-      assert.deepEqual(deployedMembers(runs, undefined, ["a", "b"]), []);
+      assert.deepEqual(deployed(undefined, ["a", "b"]), []);
     });
   });
 
   it("are read back as they were written", () => {
     const flags = { "feature-gates": "A=true,B=false", cors: "a--b=c" };
-    assert.deepEqual(parseEtcdFlags(formatEtcdFlags(flags)), flags);
+    assert.deepEqual(
+      EtcdMemberRecord.parse(EtcdMemberRecord.format({ ...MEMBER, flags }))?.flags,
+      flags,
+    );
   });
 });
 

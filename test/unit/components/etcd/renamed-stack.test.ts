@@ -1,18 +1,19 @@
 import assert from "node:assert/strict";
 import { renamedPrefixProblem } from "../../../../components/etcd/members/renamedStack.ts";
+import { inPlain } from "../../../../components/internal/state/fromExport.ts";
+import { EtcdRosterRecord } from "../../../../components/internal/state/records/etcd.ts";
 import { nameIn } from "../../../../components/internal/util/urn.ts";
-import { inPlain } from "../../../../lab/recovery/state.ts";
 import { naming } from "../../../support/assertions.ts";
 import { decryptedResources } from "../../../support/released/decrypted.ts";
 import { vmsRecording } from "../../../support/released/stored.ts";
 import { recordResources } from "../../mocks.ts";
 
 describe("the tokenPrefix of an etcd cluster that 1.4.0 has made in the stack vms", () => {
-  let roster: object;
+  let roster: EtcdRosterRecord;
   before(() => {
     const state = decryptedResources(vmsRecording("460204e7"));
     const step = state.find(({ urn }) => nameIn(urn) === "etcd-roster") ?? assert.fail("no roster");
-    roster = inPlain(step).outputs ?? {};
+    roster = EtcdRosterRecord.read(inPlain(step)) ?? assert.fail("no record");
   });
 
   async function problemIn(stack: string, prefix: string) {

@@ -14,6 +14,8 @@ import {
   rosterLine,
   rosterText,
 } from "../../../../components/etcd/members/rosterRules.ts";
+import { EtcdMemberRecord } from "../../../../components/internal/state/records/etcd.ts";
+import { storedStep } from "../../../support/stacks/storedSteps.ts";
 
 const RELEASED = new URL("../../../support/etcd/releasedRoster.sh", import.meta.url);
 
@@ -185,21 +187,35 @@ describe("an etcd member that has not joined", () => {
     assert.equal(next(three.slice(0, 2), three).recovery, "");
   });
 
-  const ran = (name: string, variables: object) => ({
-    NAME: name,
-    PEER_PORT: "2380",
-    ...variables,
-  });
+  const ran = (NAME: string, variables: object, component = "EtcdMember") =>
+    storedStep(component, NAME, {
+      NAME,
+      TOKEN: "t",
+      ADDRESS: "10.0.0.1",
+      PEER_PORT: "2380",
+      FLAGS: "",
+      ...variables,
+    });
   for (const [what, run, withDisk, unjoined] of [
-    ["has run on its machine", ran("node2", { dockernet_machine: "b" }), [], []],
+    ["has run on its machine", ran("node2", { MACHINE: "vm", dockernet_machine: "b" }), [], []],
     ["has run on its machine with 1.4.0", ran("node2", { MACHINE: "b" }), [], []],
-    ["has run on the predecessor", ran("node2", { dockernet_machine: "old" }), [], ["node2"]],
+    [
+      "has run on the predecessor",
+      ran("node2", { MACHINE: "vm", dockernet_machine: "old" }),
+      [],
+      ["node2"],
+    ],
     ["has run with its disk", ran("node2", { MACHINE: "vm", DISK: "b" }), ["node2"], []],
     ["has run with another disk", ran("node2", { DISK: "old" }), ["node2"], ["node2"]],
-    ["has only waited for the quorum", { NAME: "node2", dockernet_machine: "b" }, [], ["node2"]],
+    [
+      "has only waited for the quorum",
+      ran("node2", { MACHINE: "b" }, "EtcdCluster"),
+      [],
+      ["node2"],
+    ],
   ] as const) {
     it(`is [${unjoined}] if the script of node2 ${what}`, () => {
-      const runs = [ran("node1", { MACHINE: "a" }), run];
+      const runs = EtcdMemberRecord.readAll([ran("node1", { MACHINE: "a" }), run]);
       assert.deepEqual(unjoinedMembers(three.slice(0, 2), runs, withDisk), unjoined);
     });
   }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import { engineProblem, type IdentityCheck } from "../../../../lab/operate/state/engineIdentity.ts";
-import { type Resource, recordedResources } from "../../../../lab/operate/state/stackExport.ts";
+import { recordedResources } from "../../../../lab/operate/state/stackExport.ts";
 import { engineSettingProblem } from "../../../../stacks/settings/engineSetting.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
 
@@ -15,7 +16,7 @@ describe("the guard against a different engine, a renamed stack or a second stat
    * Returns a Pulumi state that records `data` as the engine's identity and `stack` as the owner.
    * Version 1 of the identity script did not print the owner.
    */
-  const made = (data: string, stack: string, version = 2): Resource[] => [
+  const made = (data: string, stack: string, version = 2): StoredResource[] => [
     {
       id: "x",
       urn: "urn:pulumi:now::dockernet::dockernet:index:EngineIdentity$command:local:Command::engine",
@@ -26,7 +27,7 @@ describe("the guard against a different engine, a renamed stack or a second stat
       },
     },
   ];
-  const container: Resource = {
+  const container: StoredResource = {
     urn: "urn:pulumi:now::dockernet::x",
     type: "docker:index/container:Container",
     id: "x",
@@ -38,7 +39,7 @@ describe("the guard against a different engine, a renamed stack or a second stat
   };
   const cases: readonly [
     what: string,
-    state: Resource[],
+    state: StoredResource[],
     answers: Record<string, string>,
     IdentityCheck,
     string?,

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { readFacts } from "../../../../components/internal/shell/facts.ts";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import { copyProblem, digestOf, type EtcdKey, readKeys } from "../../../../lab/hosts/etcd/keys.ts";
 import { etcdStorageProblems, parseEtcdStorage } from "../../../../lab/hosts/etcd/room.ts";
 import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
@@ -33,7 +34,6 @@ import {
   restoreSteps,
   restoreWarnings,
 } from "../../../../lab/operate/backup/restorePlan.ts";
-import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
 import { runOrUndefined } from "../../../../toolchain/run.ts";
 import { RELEASES } from "../../../support/released/releases.ts";
 import { readStored } from "../../../support/released/stored.ts";
@@ -387,7 +387,7 @@ describe("the overlay network in an etcd backup", () => {
 
   for (const { commit } of RELEASES)
     it(`is current only with the id in a state of ${commit}, also beside other steps`, () => {
-      const stored: Resource[] = JSON.parse(readStored(commit).state).deployment.resources;
+      const stored: StoredResource[] = JSON.parse(readStored(commit).state).deployment.resources;
       const network = stored.find(({ type }) => type === "dockernet:index:OverlayNetwork");
       for (const resources of [stored, [...stored, mtuScript, anchor]]) {
         assert.equal(backupHasNetworks(backupOf(network?.outputs?.networkId), resources), true);

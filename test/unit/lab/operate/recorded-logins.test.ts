@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { SIGNATURE } from "../../../../components/internal/state/secrets.ts";
 import { withLoginsOf } from "../../../../lab/operate/state/recordedLogins.ts";
-import { SIGNATURE } from "../../../../lab/recovery/secrets.ts";
 
 const HOST = {
   name: "h1",

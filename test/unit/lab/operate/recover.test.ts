@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import { parseInterfaces } from "../../../../lab/hosts/interfaces.ts";
 import { orphans, type Process } from "../../../../lab/hosts/processes.ts";
 import { ownedBy } from "../../../../lab/operate/repair/owned.ts";
@@ -17,7 +18,6 @@ import { chooseCopy } from "../../../../lab/operate/state/chooseCopy.ts";
 import { goodCopies, inspectStateFile, restore } from "../../../../lab/operate/state/copies.ts";
 import { settingsOf } from "../../../../lab/operate/state/environments.ts";
 import { lostState } from "../../../../lab/operate/state/lost.ts";
-import type { Resource } from "../../../../lab/operate/state/stackExport.ts";
 import { age } from "../../../../lab/recovery/locks.ts";
 import {
   foreignInterfaces,
@@ -300,13 +300,17 @@ describe("the resources that are replaced when a lab is recreated", () => {
 
   const STACK = "urn:pulumi:s::dockernet::pulumi:pulumi:Stack::dockernet-s";
   const urn = (name: string) => `urn:pulumi:s::dockernet::type::${name}`;
-  const some = (name: string, parent: string | undefined, ...dependencies: string[]): Resource => ({
+  const some = (
+    name: string,
+    parent: string | undefined,
+    ...dependencies: string[]
+  ): StoredResource => ({
     urn: urn(name),
     type: "docker:index/container:Container",
     parent: parent ? urn(parent) : STACK,
     dependencies: dependencies.map(urn),
   });
-  const state: Resource[] = [
+  const state: StoredResource[] = [
     { urn: STACK, type: "pulumi:pulumi:Stack" },
     some("reservation", undefined),
     some("nodes", undefined),

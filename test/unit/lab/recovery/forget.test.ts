@@ -1,19 +1,22 @@
 import assert from "node:assert/strict";
 import { formerServicesOf } from "../../../../components/compose/plan/formerServices.ts";
 import type { Response } from "../../../../components/host/machines/knock.ts";
-import { type Machine, variablesOf } from "../../../../components/host/machines/recorded.ts";
+import type { Machine } from "../../../../components/host/machines/recorded.ts";
 import { expectedTraces, showsTrace } from "../../../../components/host/machines/traces.ts";
+import { inPlain } from "../../../../components/internal/state/fromExport.ts";
+import { EtcdQuorumRecord } from "../../../../components/internal/state/records/etcd.ts";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import { nameIn } from "../../../../components/internal/util/urn.ts";
 import { LabError } from "../../../../lab/hosts/errors.ts";
 import { forgetMachines, resourcesToForget } from "../../../../lab/recovery/forget.ts";
 import { etcdAdvice, lostData, refuseProtected } from "../../../../lab/recovery/losses.ts";
 import { missingMachines } from "../../../../lab/recovery/missingMachines.ts";
-import { inPlain, referenceTo, type StateResource } from "../../../../lab/recovery/state.ts";
+import { referenceTo } from "../../../../lab/recovery/state.ts";
 import { applicationHistory } from "../../../../stacks/settings/application.ts";
 import { decryptedResources } from "../../../support/released/decrypted.ts";
 import { templateRecording } from "../../../support/released/stored.ts";
 
-type State = readonly StateResource[];
+type State = readonly StoredResource[];
 
 const responding = (kind: Response["kind"]) => async () => ({ kind, reason: "" });
 const lostIn = (state: State, host: string) =>
@@ -45,7 +48,7 @@ function assertIntact(state: State): void {
   }
 }
 
-const command = (name: string, connection: object, stdin = ""): StateResource => ({
+const command = (name: string, connection: object, stdin = ""): StoredResource => ({
   urn: `urn:pulumi:production::shop::command:remote:Command::${name}`,
   type: "command:remote:Command",
   inputs: { connection, stdin },
@@ -159,7 +162,7 @@ describe("forgetting a lost host, in the states of 1.2.0", function () {
       [2, 1],
     ]) {
       const kept = (await afterLoss(labs, `docker-node${lost}`)).map(inPlain);
-      assert.ok(kept.some((each) => variablesOf(each).ROSTER));
+      assert.ok(EtcdQuorumRecord.readAll(kept).some(({ rosterDigest }) => rosterDigest));
       assert.match(String(etcdAdvice(kept)), new RegExp(`continueFrom: "docker-node${survivor}"`));
     }
   });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { labelList } from "../../../../components/internal/pulumi/labels.ts";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import type {
   InspectedContainer,
   InspectedNetwork,
@@ -7,7 +8,7 @@ import type {
 import { sh } from "../../../../components/internal/util/shell.ts";
 import type { EngineObjects } from "../../../../lab/recovery/engines.ts";
 import { progressOf } from "../../../../lab/recovery/pending.ts";
-import { CONTAINER, type StateResource } from "../../../../lab/recovery/state.ts";
+import { CONTAINER } from "../../../../lab/recovery/state.ts";
 import { ownProjects, unrecordedObjects } from "../../../../lab/recovery/unrecorded.ts";
 
 const OWN = { "dockernet.creator": "shop/production", "com.docker.compose.project": "shop" };
@@ -89,7 +90,7 @@ describe("what a lost state has left", () => {
   it("is only the named project, unless the state has that project", () => {
     const theirs = container("theirs", { ...OWN, "com.docker.compose.project": "shop-b" });
     const objects = { containers: [container("web", OWN), theirs], networks: [] };
-    const projectsIn = (state: StateResource[], ...engines: EngineObjects[]) =>
+    const projectsIn = (state: StoredResource[], ...engines: EngineObjects[]) =>
       ownProjects("shop/production", state, engines, sh`recover`);
     const only = (...containers: InspectedContainer[]) => ({ containers, networks: [] });
     assert.deepEqual(projectsIn([], only()), []);

@@ -1,14 +1,16 @@
 import assert from "node:assert/strict";
-import { machineOf, REMOTE_COMMAND } from "../../../../components/host/machines/recorded.ts";
+import { machineOf } from "../../../../components/host/machines/recorded.ts";
 import { abandonedCreations, keyOf } from "../../../../components/internal/pulumi/abandoned.ts";
 import { assignments } from "../../../../components/internal/shell/scriptText.ts";
+import { inPlain } from "../../../../components/internal/state/fromExport.ts";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
+import { REMOTE_COMMAND } from "../../../../components/internal/state/resource.ts";
+import { asSecret, hasSecret } from "../../../../components/internal/state/secrets.ts";
 import {
   sortPendingScripts,
   withCreated,
   withRerunMarks,
 } from "../../../../lab/recovery/pendingScripts.ts";
-import { asSecret, hasSecret } from "../../../../lab/recovery/secrets.ts";
-import { inPlain, type StateResource } from "../../../../lab/recovery/state.ts";
 
 const urnOf = (type: string, name: string) => `urn:pulumi:s::p::${type}::${name}`;
 const PARENT = { urn: urnOf("dockernet:index:Thing", "thing"), type: "dockernet:index:Thing" };
@@ -16,7 +18,7 @@ const PROVIDER = { urn: urnOf("pulumi:providers:command", "default"), type: "pro
 const VM = { urn: urnOf("cloud:Vm", "vm"), type: "cloud:Vm", id: "i-1" };
 const BASE = [PARENT, PROVIDER, VM];
 
-function script(variables: Record<string, string> = {}, host = "10.0.0.1"): StateResource {
+function script(variables: Record<string, string> = {}, host = "10.0.0.1"): StoredResource {
   const all = { STEP: "s", dockernet_object: "object", dockernet_run: "run", ...variables };
   return {
     urn: urnOf(REMOTE_COMMAND, "step"),
@@ -30,18 +32,21 @@ function script(variables: Record<string, string> = {}, host = "10.0.0.1"): Stat
     },
   };
 }
-const recorded = (resource: StateResource, more: Partial<StateResource> = {}): StateResource => ({
+const recorded = (
+  resource: StoredResource,
+  more: Partial<StoredResource> = {},
+): StoredResource => ({
   ...resource,
   id: "former",
   outputs: resource.inputs,
   ...more,
 });
-const creating = (resource: StateResource) => [{ type: "creating", resource }];
+const creating = (resource: StoredResource) => [{ type: "creating", resource }];
 
 describe("a pending creation of a script", () => {
   const onVm = (MACHINE: string) => ({ ...script({ MACHINE }), deletedWith: VM.urn });
   const ofOldRelease = { ...script(), inputs: { stdin: "STEP='s'\n" } };
-  const CASES: [what: string, fate: string, pending: StateResource, state: StateResource[]][] = [
+  const CASES: [what: string, fate: string, pending: StoredResource, state: StoredResource[]][] = [
     ["is new", "record", script(), BASE],
     ["was recorded by a later up", "drop", script(), [...BASE, recorded(script())]],
     [
@@ -86,7 +91,7 @@ describe("a pending creation of a script", () => {
   });
 
   it("leaves only another object for Pulumi to delete, because down would remove the new object", () => {
-    const marksAfter = (former: StateResource) =>
+    const marksAfter = (former: StoredResource) =>
       withCreated([...BASE, former], script(), "")
         .slice(BASE.length)
         .map((each) => [each.id === "former", each.delete === true]);

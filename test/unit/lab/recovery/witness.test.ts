@@ -3,9 +3,9 @@ import type { AskMachine, Response } from "../../../../components/host/machines/
 import { reachIn, reachScript } from "../../../../components/host/machines/reach.ts";
 import { resourcesOn } from "../../../../components/host/machines/recorded.ts";
 import { STANDING } from "../../../../components/host/machines/standing.ts";
+import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import { lostHosts } from "../../../../lab/recovery/lostHosts.ts";
 import { machinesIn } from "../../../../lab/recovery/missingMachines.ts";
-import type { StateResource } from "../../../../lab/recovery/state.ts";
 import { planSwarmLosses } from "../../../../lab/recovery/swarmLoss.ts";
 import {
   nodeId,
@@ -26,7 +26,7 @@ describe("the missing host node1", () => {
     `${sshAddress(1)}:22 ${ssh}\n${privateAddress(1)}:7946 ${swarm}\n${privateAddress(1)}:2377 ${swarm}`;
 
   async function verdictIn(
-    state: StateResource[],
+    state: StoredResource[],
     kind: Response["kind"],
     answers: Record<number, string | Error>,
   ): Promise<string> {
@@ -60,7 +60,7 @@ describe("the missing host node1", () => {
     assert.equal(await verdictIn(recordedSwarm(["manager"]), "silent", {}), "unwitnessed"));
 
   /** Returns a script of a component other than the swarm. */
-  const scriptOf = (component: string, number: number, variables = {}): StateResource => ({
+  const scriptOf = (component: string, number: number, variables = {}): StoredResource => ({
     ...swarmScript("", number, { STEP: "step", ...variables }),
     urn: `urn:pulumi:production::shop::dockernet:index:${component}$command:remote:Command::step@node${number}`,
     parent: component,

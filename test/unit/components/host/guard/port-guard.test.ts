@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
 import { admittedLines, nextClaimName } from "../../../../../components/host/guard/claim.ts";
 import { ClusterStoreEngine, SwarmCluster } from "../../../../../components/index.ts";
-import {
-  assignments,
-  parseAssignments,
-  readScript,
-} from "../../../../../components/internal/shell/scriptText.ts";
+import { assignments, readScript } from "../../../../../components/internal/shell/scriptText.ts";
+import { parseAssignments } from "../../../../../components/internal/state/variables.ts";
 import { fakePrograms } from "../../../fakes.ts";
 import { recordRequests, recordResources, settled, textOf } from "../../../mocks.ts";
 
@@ -140,11 +137,11 @@ describe("the port guard's script", () => {
 
 describe("the port guard's claim", () => {
   const linesFor = (...members: string[]) => admittedLines([PUBLIC], [PUBLIC, ...members]);
-  const last = { NAME: "0123456789", ADMITTED: linesFor(MEMBER).join("\n") };
+  const last = { claimName: "0123456789", admitted: linesFor(MEMBER) };
 
   it("keeps its name for a new member, and gets a new name when a member departs", () => {
-    assert.equal(nextClaimName(last, linesFor(MEMBER, "198.51.100.13")), last.NAME);
-    assert.notEqual(nextClaimName(last, linesFor("198.51.100.13")), last.NAME);
+    assert.equal(nextClaimName(last, linesFor(MEMBER, "198.51.100.13")), last.claimName);
+    assert.notEqual(nextClaimName(last, linesFor("198.51.100.13")), last.claimName);
   });
 });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import type { LastRun, Variables } from "../../../../../components/host/access/lastRun.ts";
+import type { Variables } from "../../../../../components/host/access/lastRun.ts";
 import { assessDrift } from "../../../../../components/host/script/drift.ts";
 import {
   maskProbeSecrets,
@@ -10,6 +10,16 @@ import {
 import { withVerbs } from "../../../../../components/host/script/verbs.ts";
 import { unknown, valueIfKnown } from "../../../../../components/internal/pulumi/sdk.ts";
 import { assignments } from "../../../../../components/internal/shell/scriptText.ts";
+import { LOCAL_COMMAND } from "../../../../../components/internal/state/resource.ts";
+import type { ScriptRun } from "../../../../../components/internal/state/scriptRun.ts";
+import { scriptRunOf } from "../../../../../components/internal/state/scriptRun.ts";
+
+const runOf = (stdin: string, stdout?: string) =>
+  scriptRunOf({
+    urn: `urn:pulumi:s::p::${LOCAL_COMMAND}::thing`,
+    type: LOCAL_COMMAND,
+    outputs: { stdin, stdout },
+  });
 
 describe("masking secrets in a drift probe's message", () => {
   /**
@@ -20,7 +30,7 @@ describe("masking secrets in a drift probe's message", () => {
     const { answer } = await assessDrift({
       host: { kind: "local" },
       subject: undefined,
-      last: { urn: "", stdin, stdout: "<dockernet:1>\ntoken 0123456789abcdef\n</dockernet:1>" },
+      last: runOf(stdin, "<dockernet:1>\ntoken 0123456789abcdef\n</dockernet:1>"),
       stdin: pulumi.output(stdin),
       isProbed: true,
       hasExisted: Promise.resolve(false),
@@ -54,9 +64,9 @@ describe("masking secrets in a drift probe's message", () => {
     });
   });
 
-  async function runWith(variables: Variables, secretOutput = false, last?: LastRun) {
+  async function runWith(variables: Variables, secretOutput = false, last?: ScriptRun) {
     const all = await valueIfKnown(withSecretNames(variables, secretOutput, Promise.resolve(last)));
-    return { urn: "", stdin: `${assignments(all ?? assert.fail())}\n`, stdout: "printed" };
+    return runOf(`${assignments(all ?? assert.fail())}\n`, "printed");
   }
 
   it("shows public values that have changed, are unknown or are gone, beside a secret", async () => {
@@ -84,10 +94,9 @@ describe("masking secrets in a drift probe's message", () => {
   });
 
   it("treats a changed or removed value as secret if the last run has listed no secrets", async () => {
-    const last = {
-      urn: "",
-      stdin: `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n`,
-    };
+    const last = runOf(
+      `${assignments({ A: "old", B: "gone", C: "same" })}\nup() { :; }\nD='text'\n`,
+    );
     assert.deepEqual(await secretsOf(last, { A: pulumi.secret("new"), C: "same" }, false), {
       secrets: ["old", "gone", "new"],
       publicValues: ["same"],
@@ -97,7 +106,7 @@ describe("masking secrets in a drift probe's message", () => {
   it("shows a public name that is also a word of a changed list, but not the list's line", async () => {
     const NAME = "docker-node1";
     const PEERS = `${NAME} https://192.0.2.1:2379`;
-    const last = { urn: "", stdin: `${assignments({ NAME, PEERS })}\n`, stdout: `${NAME}: up` };
+    const last = runOf(`${assignments({ NAME, PEERS })}\n`, `${NAME}: up`);
     const values = await secretsOf(last, { NAME, PEERS: "another list" }, true);
     assert.equal(
       maskProbeSecrets(`etcd member ${NAME}: no ${PEERS}`, values),

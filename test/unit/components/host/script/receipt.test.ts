@@ -59,6 +59,7 @@ describe("a script whose run Pulumi has not recorded", () => {
     fakes.sh(textOf(...values), { verb: name, env: { XDG_RUNTIME_DIR: fakes.folder } });
   const pending = (text?: string) => ({
     urn: "urn:pulumi:a::b::command:local:Command::thing",
+    type: "command:local:Command",
     outputs: { stdin: textOf(text) },
   });
   const hasDrifted = (text?: string) => verb("holds", text).stderr.includes(" drifted ");

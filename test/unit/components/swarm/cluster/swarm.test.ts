@@ -3,8 +3,10 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import type { Host } from "../../../../../components/host/HostScript.ts";
 import { readScript } from "../../../../../components/internal/shell/scriptText.ts";
+import { SwarmRolesRecord } from "../../../../../components/internal/state/records/swarm.ts";
 import { run } from "../../../../../components/internal/util/run.ts";
-import { managersWarning, nodeLine } from "../../../../../components/swarm/cluster/settings.ts";
+import type { SwarmPlace } from "../../../../../components/swarm/cluster/settings.ts";
+import { listedNodeOf, managersWarning } from "../../../../../components/swarm/cluster/settings.ts";
 import { SwarmCluster, type SwarmNode } from "../../../../../components/swarm/SwarmCluster.ts";
 import { SwarmNetwork } from "../../../../../components/swarm/SwarmNetwork.ts";
 import {
@@ -84,7 +86,10 @@ describe("the components of Swarm mode", () => {
     assert.deepEqual([1, 2, 3, 4].filter(managersWarning), [2, 4]);
   });
 
-  it("nodeLine prints a node's id, name, role, availability and sorted labels", () => {
+  it("roles.sh gets a node's id, name, role, availability and sorted labels", () => {
+    const nodeLine = (id: string, place: SwarmPlace) =>
+      SwarmRolesRecord.format({ clusterId: "", nodes: [listedNodeOf(id, place)], leaverIds: [] })
+        .NODES;
     assert.equal(nodeLine("x", { nodeName: "a", address: "10.0.0.1" }), "x a worker active");
     const labels = { z: "1", a: "2" };
     const drained = {

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import { valueIfKnown } from "../pulumi/sdk.ts";
 import { typeIn } from "../util/urn.ts";
-import { type RecordedResource, recordedOfType } from "./recorded.ts";
-import { valueIfKnown } from "./sdk.ts";
+import { type RecordedOutputs, recordedOfType } from "./fromSdk.ts";
 
 // A component can adopt a "plain" resource, such as a docker.Network that the program used to
 // declare directly, through an alias that has the plain resource's type. The alias must be applied
@@ -47,7 +47,7 @@ export async function recordedUnderAlias<Outputs>(
   type: string,
   aliases: Aliases,
   owner: AliasOwner,
-): Promise<RecordedResource<Outputs> | undefined> {
+): Promise<RecordedOutputs<Outputs> | undefined> {
   if (!aliases?.length) return undefined;
   const urns = await Promise.all(aliases.map((alias) => urnOf(alias, owner)));
   const recorded = await recordedOfType<Outputs>(type);

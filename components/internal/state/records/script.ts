@@ -1,0 +1,23 @@
+import { list, text } from "../fields.ts";
+import { defineRecord } from "../record.ts";
+
+// The records that the script of any component, or of a user, may have.
+
+/** The id of a `HostScript`, which changes with the names of the project and the stack. */
+export const StepIdRecord = defineRecord({ fields: { stepId: text("STEP") } });
+
+/** The mark that a script gives its object: `PROJECT/STACK`, unless the program has chosen a mark. */
+export const OWNER = text("OWNER");
+export const OwnerRecord = defineRecord({ fields: { owner: OWNER } });
+
+/** The state has all variables in one text, and so cannot show which variables are secret. */
+export const SecretsRecord = defineRecord({ fields: { names: list("dockernet_secrets", " ") } });
+
+/** receipt.sh describes these variables. */
+export const ReceiptRecord = defineRecord({
+  fields: {
+    object: text("dockernet_object"),
+    run: text("dockernet_run"),
+    owner: text("dockernet_owner"),
+  },
+});

@@ -1,0 +1,87 @@
+import { added, type Field, list, number, optional, text } from "../fields.ts";
+import { defineRecord, type ValuesOf } from "../record.ts";
+import { type StoredResource, stepNameOf } from "../resource.ts";
+import { scriptRunOf } from "../scriptRun.ts";
+
+const component = "SwarmCluster";
+const ADDRESSES = { address: text("ADDRESS"), dataAddress: added(text("DATA_ADDRESS"), undefined) };
+const CLUSTER = text("CLUSTER");
+const JOIN = text("JOIN");
+
+/** node.sh describes the variables. The first manager has neither `join` nor `clusterId`. */
+export const SwarmNodeRecord = defineRecord({
+  component,
+  fields: {
+    ...ADDRESSES,
+    dataPort: added(number("DATA_PORT"), undefined),
+    pools: list("POOLS", " "),
+    poolPrefix: added(number("POOL_PREFIX"), undefined),
+    join: optional(JOIN),
+    clusterId: optional(CLUSTER),
+    removedId: optional(text("REMOVED")),
+  },
+  convert: ({ address, dataAddress = address, pools, join, clusterId, removedId = "" }, step) => {
+    const { output = "" } = scriptRunOf(step);
+    return {
+      id: /^node ([a-z0-9]{25})$/m.exec(output)?.[1],
+      clusterId: clusterId ?? /^cluster (\w+)$/m.exec(output)?.[1],
+      isFirstManager: join === undefined,
+      address,
+      dataAddress,
+      pools,
+      removedId,
+    };
+  },
+});
+export type SwarmNodeRecord = ValuesOf<typeof SwarmNodeRecord>;
+
+/** rejoin.sh describes the variables. */
+export const SwarmRejoinRecord = defineRecord({
+  component,
+  step: /-rejoin-of-.+-\d+$/,
+  fields: { ...ADDRESSES, join: JOIN, token: text("TOKEN") },
+});
+
+export interface ListedNode {
+  readonly id: string;
+  readonly nodeName: string;
+  readonly role: string;
+}
+
+/** A line of NODES ends with the node's availability and labels, which no later run reads. */
+const NODES: Field<
+  readonly (ListedNode & { readonly settings: readonly string[] })[],
+  ListedNode[]
+> = {
+  variable: "NODES",
+  write: (nodes) =>
+    nodes
+      .map(({ id, nodeName, role, settings }) => [id, nodeName, role, ...settings].join(" "))
+      .join("\n"),
+  read: (lines) =>
+    [...lines.matchAll(/^(\w+) (\S+) (manager|worker) /gm)].map(
+      ([, id = "", nodeName = "", role = ""]) => ({ id, nodeName, role }),
+    ),
+};
+
+/** The nodes that a run of roles.sh has kept in the swarm. */
+export const SwarmRolesRecord = defineRecord({
+  component,
+  step: /-roles$/,
+  fields: { clusterId: CLUSTER, nodes: NODES, leaverIds: added(list("LEAVERS", " "), []) },
+});
+
+/** The step `SWARM-role-of-NODE`, which every node but the first manager has. */
+export const SwarmRoleRecord = defineRecord({ component, fields: { role: text("ROLE") } });
+
+/** Returns the nodes of the last update that are not among the nodes `staying`. */
+export function swarmLeaversIn(
+  state: readonly StoredResource[],
+  swarm: string,
+  staying: readonly string[],
+): ListedNode[] {
+  const [roles, ...namesakes] = state.filter((each) => stepNameOf(each) === `${swarm}-roles`);
+  if (namesakes.length > 0) return [];
+  const nodes = SwarmRolesRecord.read(roles)?.nodes ?? [];
+  return nodes.filter(({ nodeName }) => !staying.includes(nodeName));
+}
