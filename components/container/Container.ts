@@ -9,7 +9,7 @@ import { containerInputs } from "./args/inputs.ts";
 import { reconnect } from "./args/networks.ts";
 import type { Publish } from "./args/parts.ts";
 import { secretsOf } from "./args/secrets.ts";
-import { removeHolder } from "./declare/adoption.ts";
+import { removeHolder } from "./compat/index.ts";
 import {
   CONTAINER_TYPE,
   type ContainerContext,

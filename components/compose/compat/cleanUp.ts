@@ -15,7 +15,7 @@ export function oldCleanUpProblems(
   history: History,
 ): string[] {
   const { record } = history;
-  if (!record || record.sites) return [];
+  if (!record?.hasUnsafeCleanUp) return [];
   const managedFolder = `/dockernet/compose/${record.projectName}/files`;
   const isRenamed = project.isNamed && project.model.name !== record.projectName;
   return Object.entries(record.services).flatMap(([name, { machine, writablePaths }]) => {

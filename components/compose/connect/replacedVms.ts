@@ -97,7 +97,7 @@ async function holdersOf(host: SshHost, recorded: DataHolders | undefined): Prom
   };
 }
 
-/** Infers the former holders for a record without the host's VM, such as a record of 1.3.0. */
+/** Infers the former holders for a record without the host's VM. */
 async function holdersInState(name: string, host: SshHost, now: DataHolders): Promise<DataHolders> {
   const state = await recordedState();
   const formerOf = async (holder: Holder | undefined, serial: string): Promise<string> => {

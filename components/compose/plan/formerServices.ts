@@ -1,6 +1,6 @@
 import { COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
 import { MACHINE_LABEL } from "../../internal/util/identity.ts";
-import { firstContainerOf, type History } from "./history.ts";
+import type { History } from "./history.ts";
 import type { StoreId } from "./types.ts";
 
 /** Where a service had its data before this update. */
@@ -41,17 +41,9 @@ export function servicesOfContainers({ containers }: History): FormerService[] {
 
 /** Returns the named volumes and writable folders that a service had in the last update. */
 export function formerStoresOf(history: History, service: string): StoreId[] {
-  const { volumes = [], writablePaths = [] } = history.record?.services[service] ?? {};
-  const ofRecord = history.record?.sites
-    ?.flatMap(({ holdings }) => holdings)
-    .filter(({ kind, holder }) => kind === "folder" && holder === service)
-    .map(({ value }) => value);
-  // A record of 1.1.0 has only the targets of the folders.
-  const ofContainer = (firstContainerOf(history, service)?.binds ?? [])
-    .filter(({ containerPath = "" }) => writablePaths.includes(containerPath))
-    .flatMap(({ hostPath }) => hostPath || []);
+  const { volumes = [], folders = [] } = history.record?.services[service] ?? {};
   return [
     ...volumes.map((value): StoreId => ({ kind: "volume", value })),
-    ...(ofRecord ?? ofContainer).map((value): StoreId => ({ kind: "folder", value })),
+    ...folders.map((value): StoreId => ({ kind: "folder", value })),
   ];
 }

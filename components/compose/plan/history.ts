@@ -2,8 +2,10 @@ import type { AnonymousVolume } from "../../internal/state/records/container.ts"
 import { ComposeRecord, VolumesRecord } from "../../internal/state/records/container.ts";
 import type { StoredResource } from "../../internal/state/resource.ts";
 import { LOCAL_COMMAND } from "../../internal/state/resource.ts";
+import { ownerInLabels } from "../../internal/util/identity.ts";
 import { childUrn, nameIn, typeIn } from "../../internal/util/urn.ts";
-import { type ProjectRecord, parseRecord } from "./record.ts";
+import type { FormerProject } from "./record.ts";
+import { formerProjectOf, keptVolumesOf, type ProjectRecord, parseRecord } from "./record.ts";
 import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
 
 const CONTAINER_TYPE = "docker:index/container:Container";
@@ -13,14 +15,14 @@ const NETWORK_TYPE = "docker:index/network:Network";
 /** What the Pulumi state knows about a Compose project from earlier updates. */
 export interface History {
   /** Undefined before the first `up`. */
-  readonly record: ProjectRecord | undefined;
+  readonly record: FormerProject | undefined;
   /** The lines that name the data that a destroy keeps. */
-  readonly keptData?: string | undefined;
+  readonly keptData?: readonly string[] | undefined;
   /** The project's containers, keyed by resource name without the component's name. */
   readonly containers: ReadonlyMap<string, RecordedContainer>;
   /** The ids of the project's images, keyed like `containers`. */
   readonly images: ReadonlyMap<string, string>;
-  /** Undefined until an update has finished. */
+  /** Undefined until an update of a release with this output has finished. */
   readonly digests?: SettingsDigests | undefined;
   /** All containers and bridge networks of the stack, keyed by their id on the engine. */
   readonly objects: ReadonlyMap<string, RecordedObject>;
@@ -79,7 +81,7 @@ export function historyOf(urns: readonly string[], state: readonly StoredResourc
     const step = recordStepOf(project);
     return step && parseRecord(step.plan);
   };
-  const record = urns.map(recordAt).find(Boolean);
+  const stored = urns.map(recordAt).find(Boolean);
   const otherProjects = state
     .filter(({ urn }) => typeIn(urn) === PROJECT_TYPE && !urns.includes(urn))
     .map(({ urn }) => ({ urn, record: recordAt(urn) }));
@@ -97,9 +99,9 @@ export function historyOf(urns: readonly string[], state: readonly StoredResourc
   const objects = new Map<string, RecordedObject>();
   const containers = new Map<string, RecordedContainer>();
   const images = new Map<string, string>();
-  for (const stored of state) {
-    const { urn, outputs } = stored;
-    const resource = ownResource(stored);
+  for (const each of state) {
+    const { urn, outputs } = each;
+    const resource = ownResource(each);
     if ([CONTAINER_TYPE, NETWORK_TYPE].includes(typeIn(urn)))
       objects.set(`${outputs?.id}`, {
         resource: resource ?? nameIn(urn),
@@ -128,9 +130,19 @@ export function historyOf(urns: readonly string[], state: readonly StoredResourc
       labels: Array.isArray(labels) ? labels : [],
     });
   }
-  const keptData = urns.map(recordStepOf).find(Boolean)?.keptData;
+  const record =
+    stored &&
+    formerProjectOf(stored, {
+      creators: [...containers.values()].flatMap(creatorOf),
+      bindsOf: (service) => firstContainerOf({ record: stored, containers }, service)?.binds ?? [],
+    });
+  const keptText = urns.map(recordStepOf).find(Boolean)?.keptData;
+  const keptData = keptText?.split("\n").filter(Boolean) ?? (record && keptVolumesOf(record));
   return { record, keptData, containers, images, objects, digests: digestsIn(urns, state) };
 }
+
+const creatorOf = ({ labels }: RecordedContainer): string | [] =>
+  ownerInLabels(Object.fromEntries(labels.map(({ label, value }) => [label, value]))) ?? [];
 
 /** Reads the component's output `digests`. */
 export function digestsIn(
@@ -158,8 +170,10 @@ function lists(record: ProjectRecord | undefined, resource: string | undefined):
   );
 }
 
+type Services = Pick<ProjectRecord, "services">;
+
 /** Returns the recorded service to which a container's resource belongs. */
-export function serviceOf(record: ProjectRecord | undefined, resource: string): string | undefined {
+export function serviceOf(record: Services | undefined, resource: string): string | undefined {
   return Object.entries(record?.services ?? {}).find(([name, { host }]) => {
     const number = Number.parseInt(resource.slice(name.length + 1), 10);
     return containerResource(name, number - 1, host) === resource;
@@ -168,7 +182,7 @@ export function serviceOf(record: ProjectRecord | undefined, resource: string): 
 
 /** Returns what the state knows about the first replica of a service of the last update. */
 export const firstContainerOf = (
-  { record, containers }: History,
+  { record, containers }: Pick<History, "containers"> & { readonly record: Services | undefined },
   service: string,
 ): RecordedContainer | undefined =>
   containers.get(containerResource(service, 0, record?.services[service]?.host));

@@ -1,7 +1,6 @@
 import { posix } from "node:path";
-import { folderAbove, pathIn } from "../model/paths.ts";
+import { pathIn } from "../model/paths.ts";
 import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
-import { firstContainerOf, type History } from "./history.ts";
 import type { ComposeHostPaths, ComposePlan, PlannedBind, PlannedService, Site } from "./types.ts";
 
 // Decides which path of the engine's host each bind mount uses.
@@ -33,28 +32,6 @@ export function normalizeHostPaths({
 /** True if the project's folder on the engine's host is not the folder of the Compose file. */
 const hasSeparateFolder = ({ access }: Site, hostFolder: string | undefined): boolean =>
   access !== "local" || hostFolder !== undefined;
-
-/**
- * Returns the host paths that mounts of `../PATH` and `~/PATH` must keep. 1.1.0 resolved such a
- * source on the workstation, so a remote host has the service's data at that workstation's path.
- */
-export function pinnedPathsOf(
-  { binds }: Project,
-  siteOf: (service: string) => Site,
-  history: History,
-): ComposePlan["pinnedPaths"] {
-  if (history.record?.pinnedPaths) return history.record.pinnedPaths;
-  const pinned: Record<string, string> = {};
-  for (const [service, wanted] of binds) {
-    if (siteOf(service).access === "local") continue;
-    for (const { hostPath, containerPath } of firstContainerOf(history, service)?.binds ?? []) {
-      const { outsidePath } = wanted.find(({ target }) => target === containerPath) ?? {};
-      if (hostPath && outsidePath && folderAbove(hostPath, outsidePath))
-        pinned[outsidePath] = hostPath;
-    }
-  }
-  return pinned;
-}
 
 export function planBinds(
   { folder, binds, files }: Project,

@@ -1,4 +1,4 @@
-import { oldCleanUpProblems } from "../compat/cleanUp.ts";
+import { oldCleanUpProblems, pinnedPathsOf } from "../compat/index.ts";
 import {
   containerNames,
   networkKeysOf,
@@ -10,7 +10,7 @@ import { type Project, throwIfComposeProblems } from "../read/readProject.ts";
 import { acrossHostsProblems } from "./acrossHosts.ts";
 import type { History } from "./history.ts";
 import { duplicateProblems, holdingsOf } from "./holdings.ts";
-import { bindProblems, normalizeHostPaths, pinnedPathsOf, planBinds } from "./hostPaths.ts";
+import { bindProblems, normalizeHostPaths, planBinds } from "./hostPaths.ts";
 import { lifeOf } from "./life.ts";
 import { planCopies, secretsDigestOf } from "./mountedFiles.ts";
 import { containerResource, hostSuffix } from "./resourceNames.ts";

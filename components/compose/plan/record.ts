@@ -42,6 +42,65 @@ interface RecordedSite extends Pick<Site, "machine"> {
   readonly holdings: readonly Holding[];
 }
 
+/** A record of any release, with what an old release has left out filled in from its containers. */
+export interface FormerProject extends Omit<ProjectRecord, "owner" | "services" | "sites"> {
+  /**
+   * The owner of the last update. If the record has none, the creators of the containers: a label is
+   * only set at creation, so the containers may have several.
+   */
+  readonly owners: readonly string[];
+  readonly services: Readonly<
+    Record<string, RecordedService & { readonly folders: readonly string[] }>
+  >;
+  readonly sites: readonly RecordedSite[];
+  /** True for a record of 1.1.0, whose script for copies may delete data (compat/cleanUp.ts). */
+  readonly hasUnsafeCleanUp: boolean;
+}
+
+/** What the state has about the containers of a project. */
+interface Containers {
+  readonly creators: readonly string[];
+  /** Returns the bind mounts of a service's first replica. */
+  bindsOf(
+    service: string,
+  ): readonly { readonly hostPath?: string; readonly containerPath?: string }[];
+}
+
+export function formerProjectOf(
+  { owner, sites, ...record }: ProjectRecord,
+  { creators, bindsOf }: Containers,
+): FormerProject {
+  const foldersOf = (name: string, { writablePaths }: RecordedService): string[] => {
+    if (sites) {
+      const holdings = sites.flatMap((site) => site.holdings);
+      return holdings
+        .filter(({ kind, holder }) => kind === "folder" && holder === name)
+        .map(({ value }) => value);
+    }
+    const writable = bindsOf(name).filter(({ containerPath = "" }) =>
+      writablePaths.includes(containerPath),
+    );
+    return writable.flatMap(({ hostPath }) => hostPath || []);
+  };
+  const services = Object.entries(record.services).map(([name, service]) => [
+    name,
+    { ...service, folders: foldersOf(name, service) },
+  ]);
+  return {
+    ...record,
+    owners: owner === undefined ? creators : [owner],
+    services: Object.fromEntries(services),
+    sites: sites ?? [],
+    hasUnsafeCleanUp: sites === undefined,
+  };
+}
+
+/** Returns the lines about kept data for a record of 1.1.0, which has only the volumes. */
+export const keptVolumesOf = ({ services }: Pick<ProjectRecord, "services">): string[] =>
+  Object.values(services).flatMap(({ volumes }) =>
+    volumes.map((name) => `kept: the volume ${name}`),
+  );
+
 export function recordOf({
   project: { model },
   services,

@@ -162,8 +162,7 @@ export class Forecast {
     const { containers, digests } = context.history;
     const { id, name, image } = containers.get(container.resource) ?? {};
     if (id === undefined || name !== container.name) return true;
-    // Releases up to 1.4.0 have recorded no digests. A container that the digests lack is from an
-    // update that has not finished, and may have any settings.
+    // A container that the digests lack is from an unfinished update, and may have any settings.
     const wanted = await this.digests.get(service);
     if (digests && (wanted === undefined || digests.containers[id] !== wanted)) return true;
     if (certainty === "possible" && !(await images.isKept(service))) return true;

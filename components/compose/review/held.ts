@@ -64,7 +64,7 @@ export const plannedHoldings = (context: RuleInput): Holding[] =>
 
 /** Returns the holdings that the last update has planned for the site, as they were recorded. */
 export const recordedSiteHoldings = ({ history, site }: RuleInput): readonly Holding[] =>
-  history.record?.sites?.find(({ machine }) => machine === site.machine)?.holdings ?? [];
+  history.record?.sites.find(({ machine }) => machine === site.machine)?.holdings ?? [];
 
 export const recordedHoldings = (context: RuleInput): Holding[] =>
   withAbsoluteFolders(context, recordedSiteHoldings(context));

@@ -1,6 +1,5 @@
 import { posix } from "node:path";
 import { renamedStackProblem } from "../../container/volume/renamedStack.ts";
-import { ownerInLabels } from "../../internal/util/identity.ts";
 import { formerServicesOf } from "../plan/formerServices.ts";
 import type { History } from "../plan/history.ts";
 import { holdsData } from "../plan/stores.ts";
@@ -16,12 +15,12 @@ export function renamedStackProblems(
   { owner, resource }: { readonly owner: string; readonly resource: string },
 ): string[] {
   if (!history.record) return [];
-  const formerName = history.record.projectName;
+  const { projectName: formerName, owners } = history.record;
   const projectName = plan.project.model.name;
   const former = formerServicesOf(history).flatMap(({ stores }) => stores);
   const planned = plan.services.flatMap(({ stores }) => stores.filter(holdsData));
   const change = {
-    formerOwner: history.record.owner ?? creatorOf(history, owner),
+    formerOwner: owners.find((each) => each !== owner) ?? owners[0],
     owner,
     former: [...former.map(inProject(formerName)), ...idleVolumes(plan, formerName)],
     planned: [...planned.map(inProject(projectName)), ...idleVolumes(plan, projectName)],
@@ -37,20 +36,8 @@ export function renamedStackProblems(
 }
 
 /**
- * A record of 1.4.0 or older has no owner, so the labels of the containers stand in. A label is
- * only set at creation, so a container that an update since the rename has created proves nothing.
- */
-function creatorOf({ containers }: History, owner: string): string | undefined {
-  const creators = [...containers.values()].flatMap(({ labels }) => {
-    const byKey = Object.fromEntries(labels.map(({ label, value }) => [label, value]));
-    return ownerInLabels(byKey) ?? [];
-  });
-  return creators.find((creator) => creator !== owner) ?? creators[0];
-}
-
-/**
  * A relative path is in the folder that dockernet manages, which is named after the project. A
- * container, which stands in for a record of 1.1.0, has the absolute path in that folder.
+ * container, which may stand in for the record, has the absolute path in that folder.
  */
 const inProject =
   (projectName: string) =>

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { parseLineAsEarlierReleases } from "../compat/envLine.ts";
+import { parseLineAsEarlierReleases } from "../compat/index.ts";
 import { firstStatement, type Statement, type Variable } from "./envSyntax.ts";
 import { envFileSizeProblem, environmentSizeProblem } from "./limits.ts";
 

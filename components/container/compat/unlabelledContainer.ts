@@ -5,7 +5,12 @@ import { reportUnknown } from "../../internal/pulumi/probing.ts";
 import { covers, isEmpty, sameItems } from "../../internal/util/covers.ts";
 import { probedCommand, secondsOf } from "../args/healthProbes.ts";
 import { normalizeContainerPath } from "../args/mounts.ts";
-import { type ContainerContext, inspectRecordedContainer } from "../declare/context.ts";
+import {
+  type ContainerContext,
+  inspectRecordedContainer,
+  labelledDigests,
+} from "../declare/context.ts";
+import { recordedStep } from "../declare/steps.ts";
 
 // Needed by: containers of the 0.1.0 releases, which have no label with the digests of their
 // inputs.
@@ -113,4 +118,11 @@ function hasWantedHealthcheck(
     sameTime("timeout") &&
     sameTime("startPeriod")
   );
+}
+
+/** Earlier releases wrote no label with digests, and had no step that waits for the container. */
+export async function isFromEarlierRelease(context: ContainerContext): Promise<boolean> {
+  const { old } = context;
+  if (old === undefined || labelledDigests(old) !== undefined) return false;
+  return !(await recordedStep(context, "ready"));
 }

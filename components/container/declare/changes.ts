@@ -3,9 +3,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { DigestsRecord } from "../../internal/state/records/container.ts";
 import { covers, isEmpty } from "../../internal/util/covers.ts";
-import { DIGESTS_LABEL, digest } from "../../internal/util/digest.ts";
-import { outdatedInputs } from "../compat/unlabelledContainer.ts";
+import { digest } from "../../internal/util/digest.ts";
+import { outdatedInputs } from "../compat/index.ts";
 import type { ContainerContext } from "./context.ts";
+import { labelledDigests } from "./context.ts";
 import { recordedStep } from "./steps.ts";
 
 // Detects changes to a container's inputs. For some inputs, the Docker provider's own comparison
@@ -80,14 +81,6 @@ export function digestsOf(values: Values): URLSearchParams {
     digests.append(key, misread.includes(key) ? digest(values[key], ["tests"]) : "set");
   return digests;
 }
-
-/**
- * Returns the value of the label that holds the digests of a container's inputs. Returns undefined
- * for a container that no `Container` component created, and for a container that a 0.1.0 release
- * of dockernet created.
- */
-export const labelledDigests = (container: ContainerContext["old"]): string | undefined =>
-  container?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
 
 export interface ChangeDetection {
   /**

@@ -8,6 +8,7 @@ import { SSH_FAILED } from "../../internal/shell/hostShell.ts";
 import type { RecordedOutputs } from "../../internal/state/fromSdk.ts";
 import { recordedChild, recordedOfType } from "../../internal/state/fromSdk.ts";
 import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
+import { DIGESTS_LABEL } from "../../internal/util/digest.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import type { CommandFailure } from "../../internal/util/run.ts";
 import { nameIn } from "../../internal/util/urn.ts";
@@ -61,6 +62,13 @@ export async function containerContextOf(
     (await recordedUnderAlias(CONTAINER_TYPE, opts?.aliases, { name, parent: opts?.parent }));
   return { ...given, urns, engine, old: old as ContainerContext["old"] };
 }
+
+/**
+ * Returns the label with the digests of a container's inputs. Returns undefined for a container
+ * that no `Container` component created, and for a container of compat/unlabelledContainer.ts.
+ */
+export const labelledDigests = (container: ContainerContext["old"]): string | undefined =>
+  container?.labels?.find(({ label }) => label === DIGESTS_LABEL)?.value;
 
 export const recordedContainers = perRun(async () =>
   (await recordedOfType<Outputs>(CONTAINER_TYPE)).filter((each): each is RecordedContainer =>

@@ -3,14 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { withFinalTransformation } from "../../internal/pulumi/sdk.ts";
 import { veto } from "../../internal/pulumi/veto.ts";
 import type { ContainerArgs } from "../args/args.ts";
-import { warnIfLacksKill } from "../compat/killCapability.ts";
+import { isFromEarlierRelease, replacementProblem, warnIfLacksKill } from "../compat/index.ts";
 import { completeInputs } from "../watch/completion.ts";
 import type { FormerRun } from "../watch/stopped.ts";
-import { replacementProblem } from "./adoption.ts";
-import { type ChangeDetection, labelledDigests, MISREAD_INPUTS } from "./changes.ts";
+import { type ChangeDetection, MISREAD_INPUTS } from "./changes.ts";
 import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
-import { recordedStep } from "./steps.ts";
 import {
   missingMountProblem,
   plainContainerProblem,
@@ -61,13 +59,6 @@ export interface DeclaredContainer {
    * that container unchanged.
    */
   readonly isTakenOver: boolean;
-}
-
-/** Earlier releases wrote no label with digests, and had no step that waits for the container. */
-async function isFromEarlierRelease(context: ContainerContext): Promise<boolean> {
-  const { old } = context;
-  if (old === undefined || labelledDigests(old) !== undefined) return false;
-  return !(await recordedStep(context, "ready"));
 }
 
 function optionsOf(

@@ -15,12 +15,13 @@ import {
   mountsOf,
   normalizeContainerPath,
 } from "../args/mounts.ts";
-import { type ChangeDetection, labelledDigests } from "./changes.ts";
+import type { ChangeDetection } from "./changes.ts";
 import {
   COMPONENT_TYPES,
   CONTAINER_TYPE,
   type ContainerContext,
   inspectRecordedContainer,
+  labelledDigests,
   type RecordedContainer,
   recordedContainers,
 } from "./context.ts";

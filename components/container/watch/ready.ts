@@ -32,9 +32,8 @@ export async function becomeReady(
   // With the count, a restarted service counts as ready only once it has become ready again.
   const readyRun = restartCount === 0 ? [container.id] : [container.id, restartCount];
 
-  // dockernet 1.0.0 recorded `docker stop` as the delete command of the container's helper resource
-  // `-ready`. Updating that resource to inputs without any command removes the delete command and
-  // runs nothing.
+  // The step has no command, so an update also drops the `docker stop` that an old state may have
+  // as the step's delete command.
   const inputs = {
     environment: isOld && unlabelled ? DigestsRecord.write({ digests: unlabelled }) : undefined,
     triggers: isTolerated ? ["not ready"] : readyRun,

@@ -26,8 +26,8 @@ export function acceptingCommand(component: string, serials: readonly string[]):
 }
 
 /**
- * Warns if the setting accepts the loss of machines or disks that stay. An entry of 1.4.0 may be
- * left over from a predecessor with the same id.
+ * Warns if the setting accepts the loss of machines or disks that stay. An entry that is a
+ * cloud's id may be left over from a predecessor with the same id.
  */
 export async function warnOfStandingAcceptance(
   resource: pulumi.Resource,

@@ -1,6 +1,6 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { unprotectedContainers, volumeLossProblem } from "../../container/declare/adoption.ts";
+import { unprotectedContainers, volumeLossProblem } from "../../container/compat/index.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";

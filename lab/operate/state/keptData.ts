@@ -9,17 +9,13 @@ export function keptDataOf(state: readonly StoredResource[]): string[] {
     state.map(({ urn }) => urn).filter((urn) => typeIn(urn) === type);
   const hasPracticeNodes = urnsOf("dockernet:index:PracticeNode").length > 0;
   return urnsOf(PROJECT_TYPE).flatMap((project) => {
-    const { keptData, record, containers } = historyOf([project], state);
+    const { keptData = [], record, containers } = historyOf([project], state);
     const services = Object.values(record?.services ?? {});
     // A destroy deletes practice nodes with their data.
     if (hasPracticeNodes && services.some(({ host }) => host !== undefined)) return [];
-    // A state of 1.1.0 has no such lines, and records only the volumes.
-    const named =
-      keptData?.split("\n").filter(Boolean) ??
-      services.flatMap(({ volumes }) => volumes.map((name) => `kept: the volume ${name}`));
     const anonymous = [...containers].flatMap(([container, { anonymousVolumes }]) =>
       anonymousVolumes.map(({ source }) => `kept: the anonymous volume ${source} of ${container}`),
     );
-    return [...new Set([...named, ...anonymous])];
+    return [...new Set([...keptData, ...anonymous])];
   });
 }
