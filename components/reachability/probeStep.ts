@@ -6,8 +6,7 @@ import { IDLE, runCountOf } from "../internal/pulumi/onDemand.ts";
 import { possibleUrns, unknown } from "../internal/pulumi/sdk.ts";
 import type { EngineShell } from "../internal/shell/providerShell.ts";
 import { lastRunOfChild } from "../internal/state/fromSdk.ts";
-import type { ProbeRecord } from "../internal/state/records/probe.ts";
-import { probeRecordOf } from "../internal/state/records/probe.ts";
+import { type ProbeRecord, probeRecordOf } from "../internal/state/records/probe.ts";
 
 // A probe step is a command resource that only sends packets, and prints what has become of them.
 // The program judges that output.

@@ -1,8 +1,11 @@
 import { type ProjectRecord, parseRecord } from "../../components/compose/plan/record.ts";
 import { inPlain } from "../../components/internal/state/fromExport.ts";
 import { ComposeRecord } from "../../components/internal/state/records/container.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { DOCKER_PROVIDER, isStepOf } from "../../components/internal/state/resource.ts";
+import {
+  DOCKER_PROVIDER,
+  isStepOf,
+  type StoredResource,
+} from "../../components/internal/state/resource.ts";
 import { asSecret, hasSecret, revealed } from "../../components/internal/state/secrets.ts";
 import { MACHINE_LABEL, parseMachineId } from "../../components/internal/util/identity.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";

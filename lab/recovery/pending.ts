@@ -1,5 +1,4 @@
-import type { PendingOperation } from "../../components/internal/state/fromExport.ts";
-import { inPlain } from "../../components/internal/state/fromExport.ts";
+import { inPlain, type PendingOperation } from "../../components/internal/state/fromExport.ts";
 import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { type Finding, warning } from "../../components/internal/util/finding.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";

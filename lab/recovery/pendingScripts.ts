@@ -1,8 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { isSameMachine, type Machine, machineOf } from "../../components/host/machines/recorded.ts";
 import { runRecordedVerb, unrecordedOutputOf } from "../../components/host/script/receipt.ts";
-import type { PendingOperation } from "../../components/internal/state/fromExport.ts";
-import { inPlain } from "../../components/internal/state/fromExport.ts";
+import { inPlain, type PendingOperation } from "../../components/internal/state/fromExport.ts";
 import { ReceiptRecord } from "../../components/internal/state/records/script.ts";
 import type { StoredResource } from "../../components/internal/state/resource.ts";
 import { markedForRerun } from "../../components/internal/state/scriptRun.ts";

@@ -1,7 +1,10 @@
 import { type Machine, machineOf } from "../../components/host/machines/recorded.ts";
 import { SwarmNodeRecord, SwarmRoleRecord } from "../../components/internal/state/records/swarm.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { isStepOf, stepNameOf } from "../../components/internal/state/resource.ts";
+import {
+  isStepOf,
+  type StoredResource,
+  stepNameOf,
+} from "../../components/internal/state/resource.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 
 // Reads swarms from the scripts of their nodes. The list of roles is on the first manager, and is

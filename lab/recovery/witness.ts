@@ -12,14 +12,13 @@ import {
   resourcesOn,
 } from "../../components/host/machines/recorded.ts";
 import { expectedTraces, showsTrace, TRACES } from "../../components/host/machines/traces.ts";
-import { LOOPBACK } from "../../components/internal/ssh/response.ts";
+import { LOOPBACK_HOST } from "../../components/internal/ssh/response.ts";
 import {
   EtcdMemberRecord,
   EtcdQuorumRecord,
 } from "../../components/internal/state/records/etcd.ts";
 import { SwarmNodeRecord } from "../../components/internal/state/records/swarm.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { DOCKER_PROVIDER } from "../../components/internal/state/resource.ts";
+import { DOCKER_PROVIDER, type StoredResource } from "../../components/internal/state/resource.ts";
 import { PORTS } from "../../components/internal/util/ports.ts";
 import type { MissingMachine } from "./missingMachines.ts";
 import { referenceTo } from "./state.ts";
@@ -114,7 +113,7 @@ function endpointsOf(machine: Machine, state: readonly StoredResource[]): Endpoi
   const { address, port } = machine;
   const ofClusters = resourcesOn(machine, state).flatMap(clusterEndpointsOf);
   // A forwarded port of the workstation means something else on any other host.
-  return [{ address, port }, ...ofClusters].filter((each) => !LOOPBACK.test(each.address));
+  return [{ address, port }, ...ofClusters].filter((each) => !LOOPBACK_HOST.test(each.address));
 }
 
 function clusterEndpointsOf(script: StoredResource): Endpoint[] {

@@ -1,5 +1,4 @@
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { isStepOf } from "../../components/internal/state/resource.ts";
+import { isStepOf, type StoredResource } from "../../components/internal/state/resource.ts";
 import { scriptRunOf } from "../../components/internal/state/scriptRun.ts";
 import { nameIn } from "../../components/internal/util/urn.ts";
 import type { Config } from "./resolved.ts";

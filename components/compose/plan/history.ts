@@ -1,11 +1,18 @@
-import type { AnonymousVolume } from "../../internal/state/records/container.ts";
-import { ComposeRecord, VolumesRecord } from "../../internal/state/records/container.ts";
-import type { StoredResource } from "../../internal/state/resource.ts";
-import { LOCAL_COMMAND } from "../../internal/state/resource.ts";
+import {
+  type AnonymousVolume,
+  ComposeRecord,
+  VolumesRecord,
+} from "../../internal/state/records/container.ts";
+import { LOCAL_COMMAND, type StoredResource } from "../../internal/state/resource.ts";
 import { ownerInLabels } from "../../internal/util/identity.ts";
 import { childUrn, nameIn, typeIn } from "../../internal/util/urn.ts";
-import type { FormerProject } from "./record.ts";
-import { formerProjectOf, keptVolumesOf, type ProjectRecord, parseRecord } from "./record.ts";
+import {
+  type FormerProject,
+  formerProjectOf,
+  keptVolumesOf,
+  type ProjectRecord,
+  parseRecord,
+} from "./record.ts";
 import { containerResource, PROJECT_TYPE } from "./resourceNames.ts";
 
 const CONTAINER_TYPE = "docker:index/container:Container";

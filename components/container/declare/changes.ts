@@ -5,8 +5,7 @@ import { DigestsRecord } from "../../internal/state/records/container.ts";
 import { covers, isEmpty } from "../../internal/util/covers.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { outdatedInputs } from "../compat/index.ts";
-import type { ContainerContext } from "./context.ts";
-import { labelledDigests } from "./context.ts";
+import { type ContainerContext, labelledDigests } from "./context.ts";
 import { recordedStep } from "./steps.ts";
 
 // Detects changes to a container's inputs. For some inputs, the Docker provider's own comparison

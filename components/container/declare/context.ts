@@ -5,8 +5,11 @@ import { logWarning } from "../../internal/pulumi/log.ts";
 import { probeRunState, reportUnknown } from "../../internal/pulumi/probing.ts";
 import { perRun, possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { SSH_FAILED } from "../../internal/shell/hostShell.ts";
-import type { RecordedOutputs } from "../../internal/state/fromSdk.ts";
-import { recordedChild, recordedOfType } from "../../internal/state/fromSdk.ts";
+import {
+  type RecordedOutputs,
+  recordedChild,
+  recordedOfType,
+} from "../../internal/state/fromSdk.ts";
 import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
 import { DIGESTS_LABEL } from "../../internal/util/digest.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";

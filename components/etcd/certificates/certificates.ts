@@ -10,8 +10,7 @@ import type { Cluster } from "../args/validate.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
 import { judgeExpiry } from "./expiry.ts";
-import type { HostClock } from "./hostClocks.ts";
-import { readHostClocks } from "./hostClocks.ts";
+import { type HostClock, readHostClocks } from "./hostClocks.ts";
 import { mustKeepCa } from "./rotation.ts";
 
 /** A certificate, its private key, and the CAs that the certificate's holder trusts, in PEM. */

@@ -2,8 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { storedAs } from "../../internal/state/fromSdk.ts";
 import { LOCAL_COMMAND, REMOTE_COMMAND } from "../../internal/state/resource.ts";
-import type { ScriptRun } from "../../internal/state/scriptRun.ts";
-import { hasValue, scriptRunOf } from "../../internal/state/scriptRun.ts";
+import { hasValue, type ScriptRun, scriptRunOf } from "../../internal/state/scriptRun.ts";
 import type { Host } from "../machines/host.ts";
 
 export type Variables = Readonly<Record<string, pulumi.Input<string>>>;

@@ -1,8 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { recordedState, storedAs } from "../../internal/state/fromSdk.ts";
-import type { RemoteEngineRecord } from "../../internal/state/records/vm.ts";
-import { REMOTE_ENGINE, remoteEngineRecordOf } from "../../internal/state/records/vm.ts";
+import {
+  REMOTE_ENGINE,
+  type RemoteEngineRecord,
+  remoteEngineRecordOf,
+} from "../../internal/state/records/vm.ts";
 import { recordedMachineOfEngine } from "../access/identity.ts";
 import { hasReplaced, type Identity } from "../access/serials/identify.ts";
 import type { SshHost } from "../machines/host.ts";

@@ -2,10 +2,13 @@ import { parseSshOptions } from "../../internal/shell/providerShell.ts";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
 import { StepIdRecord } from "../../internal/state/records/script.ts";
 import { VmRecord } from "../../internal/state/records/vm.ts";
-import type { StoredResource } from "../../internal/state/resource.ts";
-import { DOCKER_PROVIDER, hostNameOf, REMOTE_COMMAND } from "../../internal/state/resource.ts";
-import type { Login } from "../../internal/state/scriptRun.ts";
-import { scriptRunOf } from "../../internal/state/scriptRun.ts";
+import {
+  DOCKER_PROVIDER,
+  hostNameOf,
+  REMOTE_COMMAND,
+  type StoredResource,
+} from "../../internal/state/resource.ts";
+import { type Login, scriptRunOf } from "../../internal/state/scriptRun.ts";
 import { typeIn } from "../../internal/util/urn.ts";
 
 // Reads from a Pulumi state which machine each resource dials. Both the Pulumi program and

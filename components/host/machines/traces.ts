@@ -1,8 +1,7 @@
 import { readScript } from "../../internal/shell/scriptText.ts";
 import { EtcdMemberRecord } from "../../internal/state/records/etcd.ts";
 import { SwarmNodeRecord } from "../../internal/state/records/swarm.ts";
-import type { StoredResource } from "../../internal/state/resource.ts";
-import { DOCKER_PROVIDER } from "../../internal/state/resource.ts";
+import { DOCKER_PROVIDER, type StoredResource } from "../../internal/state/resource.ts";
 import { typeIn } from "../../internal/util/urn.ts";
 import { type Machine, resourcesOn } from "./recorded.ts";
 

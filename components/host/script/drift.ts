@@ -7,8 +7,7 @@ import {
 } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { withoutComments } from "../../internal/shell/scriptText.ts";
-import type { ScriptRun } from "../../internal/state/scriptRun.ts";
-import { hasText, textToProbe } from "../../internal/state/scriptRun.ts";
+import { hasText, type ScriptRun, textToProbe } from "../../internal/state/scriptRun.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 import { recordedLoginOf } from "../machines/recordedLogin.ts";
 import { maskProbeSecrets, type ProbeValues } from "./masking.ts";

@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { SecretsRecord } from "../../internal/state/records/script.ts";
-import type { ScriptRun } from "../../internal/state/scriptRun.ts";
-import { LAST_OUTPUT, valuesOf } from "../../internal/state/scriptRun.ts";
+import { LAST_OUTPUT, type ScriptRun, valuesOf } from "../../internal/state/scriptRun.ts";
 import { maskParts, partsOf } from "../../internal/util/mask.ts";
 import type { Variables } from "../access/lastRun.ts";
 

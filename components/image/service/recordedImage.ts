@@ -1,8 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import { possibleUrns } from "../../internal/pulumi/sdk.ts";
-import type { RecordedOutputs } from "../../internal/state/fromSdk.ts";
-import { recordedChild } from "../../internal/state/fromSdk.ts";
+import { type RecordedOutputs, recordedChild } from "../../internal/state/fromSdk.ts";
 
 /** Looks up the image of a `ServiceImage` in the Pulumi state. */
 export const recordedImageOf = async (

@@ -42,7 +42,7 @@ const MESSAGES: readonly (readonly [RegExp, LoginResponse["kind"]])[] = [
   [/Timeout, server (\S+) not responding/, "silent"],
 ];
 
-export const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/i;
+export const LOOPBACK_HOST = /^(localhost|127\.[\d.]+|::1)$/i;
 /** The line with which ssh ends if the jump host's ssh has failed. */
 const JUMP_HAS_FAILED = /closed by UNKNOWN port/;
 
@@ -59,7 +59,7 @@ export function responseIn(stderr: string, address: string): LoginResponse {
     const reason = kind === "other key" ? `${subject} has another host key` : line;
     if (isOfJump) return { kind: kind === "silent" ? "cut off" : kind, reason, isOfJump };
     // The workstation itself refuses the forwarded port of a VM that is off.
-    if (kind === "refuses" && LOOPBACK.test(address)) return { kind: "silent", reason };
+    if (kind === "refuses" && LOOPBACK_HOST.test(address)) return { kind: "silent", reason };
     return { kind, reason };
   }
   return { kind: "unclear", reason: lines.at(-1) ?? "" };

@@ -4,8 +4,7 @@ import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
 import { GuardRecord } from "../../internal/state/records/host.ts";
 import { SwarmNodeRecord, swarmLeaversIn } from "../../internal/state/records/swarm.ts";
-import type { StoredResource } from "../../internal/state/resource.ts";
-import { stepNameOf } from "../../internal/state/resource.ts";
+import { type StoredResource, stepNameOf } from "../../internal/state/resource.ts";
 import type { SwarmPlace } from "./settings.ts";
 
 // A departing manager may lead the swarm until the end of the update, but the program no longer

@@ -2,8 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
 import { SwarmNodeRecord, SwarmRolesRecord } from "../../internal/state/records/swarm.ts";
-import type { StoredResource } from "../../internal/state/resource.ts";
-import { stepNameOf } from "../../internal/state/resource.ts";
+import { type StoredResource, stepNameOf } from "../../internal/state/resource.ts";
 import type { HostedNode } from "./settings.ts";
 
 /**

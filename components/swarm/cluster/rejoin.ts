@@ -14,8 +14,7 @@ import { SwarmRejoinRecord } from "../../internal/state/records/swarm.ts";
 import { isStepOf, stepNameOf } from "../../internal/state/resource.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { hasPlainAddresses } from "./checkAddresses.ts";
-import type { HostedNode } from "./settings.ts";
-import { addressPairOf } from "./settings.ts";
+import { addressPairOf, type HostedNode } from "./settings.ts";
 import { type AskedSurvivor, askSurvivors, recordOfNode } from "./survivors.ts";
 import { chooseWayBack, type WayBack } from "./wayBack.ts";
 

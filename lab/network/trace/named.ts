@@ -1,7 +1,6 @@
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../components/internal/util/dockerNames.ts";
 import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
-import type { Container } from "../../hosts/containers.ts";
-import { SERVICE_LABEL } from "../../hosts/containers.ts";
+import { type Container, SERVICE_LABEL } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

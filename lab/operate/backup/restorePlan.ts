@@ -1,5 +1,4 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { stepNameOf } from "../../../components/internal/state/resource.ts";
+import { type StoredResource, stepNameOf } from "../../../components/internal/state/resource.ts";
 import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
 import { counted } from "../../../components/internal/util/lists.ts";
 import {

@@ -1,6 +1,9 @@
 import { readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { isStepOf, stepNameOf } from "../../../components/internal/state/resource.ts";
+import {
+  isStepOf,
+  type StoredResource,
+  stepNameOf,
+} from "../../../components/internal/state/resource.ts";
 import { type Finding, problem } from "../../../components/internal/util/finding.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { runOrDiagnoseSsh, type SshRefusal } from "./access.ts";

@@ -1,6 +1,5 @@
 import * as z from "zod";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { hostNameOf } from "../../../components/internal/state/resource.ts";
+import { hostNameOf, type StoredResource } from "../../../components/internal/state/resource.ts";
 import { errorTail, run } from "../../../components/internal/util/run.ts";
 import { typesIn } from "../../../components/internal/util/urn.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";

@@ -1,5 +1,4 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { nameOf } from "../../../components/internal/state/resource.ts";
+import { nameOf, type StoredResource } from "../../../components/internal/state/resource.ts";
 import { DIGESTS_LABEL } from "../../../components/internal/util/digest.ts";
 import type { Finding } from "../../../components/internal/util/finding.ts";
 import { sortPendingScripts, withPendingScripts } from "../../recovery/pendingScripts.ts";

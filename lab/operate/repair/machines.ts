@@ -1,5 +1,8 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { isStepOf, nameOf } from "../../../components/internal/state/resource.ts";
+import {
+  isStepOf,
+  nameOf,
+  type StoredResource,
+} from "../../../components/internal/state/resource.ts";
 import type { Finding } from "../../../components/internal/util/finding.ts";
 import { type HostMachine, machineNames } from "../../hosts/machines.ts";
 import { stepFor, stepRepairedByUpdate } from "../../recovery/step.ts";

@@ -1,7 +1,10 @@
 import { failureTolerance } from "../../../components/etcd/args/settings.ts";
 import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { isStepOf, stepNameOf } from "../../../components/internal/state/resource.ts";
+import {
+  isStepOf,
+  type StoredResource,
+  stepNameOf,
+} from "../../../components/internal/state/resource.ts";
 import type { Finding } from "../../../components/internal/util/finding.ts";
 import { errorTail } from "../../../components/internal/util/run.ts";
 import { LabError } from "../../hosts/errors.ts";

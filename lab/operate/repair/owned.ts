@@ -1,5 +1,4 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { nameOf } from "../../../components/internal/state/resource.ts";
+import { nameOf, type StoredResource } from "../../../components/internal/state/resource.ts";
 import { LAB_TYPE } from "../../../stacks/labs/index.ts";
 
 /**

@@ -1,6 +1,5 @@
 import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { isStepOf } from "../../../components/internal/state/resource.ts";
+import { isStepOf, type StoredResource } from "../../../components/internal/state/resource.ts";
 import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
 import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
 import { type Finding, problem } from "../../../components/internal/util/finding.ts";

@@ -1,8 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { dialLimits } from "../../../components/host/access/dialLimits.ts";
 import { sshOptions } from "../../../components/internal/shell/sshOptions.ts";
-import type { StoredResource, Values } from "../../../components/internal/state/resource.ts";
-import { nameOf } from "../../../components/internal/state/resource.ts";
+import {
+  nameOf,
+  type StoredResource,
+  type Values,
+} from "../../../components/internal/state/resource.ts";
 import { asSecret, revealed } from "../../../components/internal/state/secrets.ts";
 import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
 import { editState } from "./editState.ts";

@@ -34,8 +34,7 @@ import {
   TokenRecord,
   VmRecord,
 } from "../../../components/internal/state/records/vm.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { isCommand } from "../../../components/internal/state/resource.ts";
+import { isCommand, type StoredResource } from "../../../components/internal/state/resource.ts";
 import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
 import { digest } from "../../../components/internal/util/digest.ts";
 import { nameIn, typeIn } from "../../../components/internal/util/urn.ts";

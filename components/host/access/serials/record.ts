@@ -1,16 +1,20 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { possibleUrns } from "../../../internal/pulumi/sdk.ts";
 import { recordedState } from "../../../internal/state/fromSdk.ts";
-import type { Issue, LeftToken } from "../../../internal/state/records/vm.ts";
 import {
+  type Issue,
+  type LeftToken,
   REMOTE_ENGINE,
   remoteEngineRecordOf,
   SerialRecord,
   TokenRecord,
   VmRecord,
 } from "../../../internal/state/records/vm.ts";
-import type { StoredResource } from "../../../internal/state/resource.ts";
-import { LOCAL_COMMAND, REMOTE_COMMAND } from "../../../internal/state/resource.ts";
+import {
+  LOCAL_COMMAND,
+  REMOTE_COMMAND,
+  type StoredResource,
+} from "../../../internal/state/resource.ts";
 import { childUrn, nameIn, typeIn } from "../../../internal/util/urn.ts";
 
 /** What the state has about a VM or a disk of the program. */

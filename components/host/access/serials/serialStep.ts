@@ -3,8 +3,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions, ensureCommandProvider } from "../../../internal/pulumi/commandProvider.ts";
 import { unknown, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
-import type { Issue } from "../../../internal/state/records/vm.ts";
-import { SerialRecord } from "../../../internal/state/records/vm.ts";
+import { type Issue, SerialRecord } from "../../../internal/state/records/vm.ts";
 import type { ResourceRecord } from "./record.ts";
 import { issueOf, successorOf } from "./rules.ts";
 

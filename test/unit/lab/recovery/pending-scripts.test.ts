@@ -3,8 +3,10 @@ import { machineOf } from "../../../../components/host/machines/recorded.ts";
 import { abandonedCreations, keyOf } from "../../../../components/internal/pulumi/abandoned.ts";
 import { assignments } from "../../../../components/internal/shell/scriptText.ts";
 import { inPlain } from "../../../../components/internal/state/fromExport.ts";
-import type { StoredResource } from "../../../../components/internal/state/resource.ts";
-import { REMOTE_COMMAND } from "../../../../components/internal/state/resource.ts";
+import {
+  REMOTE_COMMAND,
+  type StoredResource,
+} from "../../../../components/internal/state/resource.ts";
 import { asSecret, hasSecret } from "../../../../components/internal/state/secrets.ts";
 import {
   sortPendingScripts,

@@ -11,8 +11,7 @@ import { withVerbs } from "../../../../../components/host/script/verbs.ts";
 import { unknown, valueIfKnown } from "../../../../../components/internal/pulumi/sdk.ts";
 import { assignments } from "../../../../../components/internal/shell/scriptText.ts";
 import { LOCAL_COMMAND } from "../../../../../components/internal/state/resource.ts";
-import type { ScriptRun } from "../../../../../components/internal/state/scriptRun.ts";
-import { scriptRunOf } from "../../../../../components/internal/state/scriptRun.ts";
+import { type ScriptRun, scriptRunOf } from "../../../../../components/internal/state/scriptRun.ts";
 
 const runOf = (stdin: string, stdout?: string) =>
   scriptRunOf({

@@ -5,8 +5,11 @@ import type { Host } from "../../../../../components/host/HostScript.ts";
 import { readScript } from "../../../../../components/internal/shell/scriptText.ts";
 import { SwarmRolesRecord } from "../../../../../components/internal/state/records/swarm.ts";
 import { run } from "../../../../../components/internal/util/run.ts";
-import type { SwarmPlace } from "../../../../../components/swarm/cluster/settings.ts";
-import { listedNodeOf, managersWarning } from "../../../../../components/swarm/cluster/settings.ts";
+import {
+  listedNodeOf,
+  managersWarning,
+  type SwarmPlace,
+} from "../../../../../components/swarm/cluster/settings.ts";
 import { SwarmCluster, type SwarmNode } from "../../../../../components/swarm/SwarmCluster.ts";
 import { SwarmNetwork } from "../../../../../components/swarm/SwarmNetwork.ts";
 import {
