@@ -1,6 +1,5 @@
 import { getStack } from "@pulumi/pulumi";
 import { BridgeNetwork, PracticeNode, type SshHost, SshKey } from "../../components/index.ts";
-import { hostAddress } from "../../components/internal/util/cidr.ts";
 import { labImage } from "./images.ts";
 
 interface ExampleHost {
@@ -10,8 +9,8 @@ interface ExampleHost {
 }
 
 /**
- * Creates two practice nodes on one LAN. `system` selects their image: `node` has Docker 20.10, and
- * `node13` has Docker 26.1.
+ * Creates two practice nodes on one LAN, whose subnet is a /24. `system` selects their image: `node`
+ * has Docker 20.10, and `node13` has Docker 26.1.
  */
 export function twoHosts(
   subnet: string,
@@ -23,7 +22,7 @@ export function twoHosts(
   const image = labImage(system);
   const node = (number: number): ExampleHost => {
     const name = `node${number}`;
-    const address = hostAddress(subnet, 10 + number);
+    const address = subnet.replace("0/24", `${10 + number}`);
     const { host } = new PracticeNode(name, {
       containerName: `${prefix}${number}`,
       image,

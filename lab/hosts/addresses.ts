@@ -1,5 +1,4 @@
-import { isInside } from "../../components/internal/util/cidr.ts";
-import { PRIVATE } from "../../components/internal/util/ranges.ts";
+import { isInside, PRIVATE } from "../../components/internal/index.ts";
 
 /**
  * Returns the private range (RFC 1918) that contains an address, or undefined if the address is not

@@ -1,10 +1,10 @@
 import { posix } from "node:path";
 import * as z from "zod";
-import { COMPOSE_SERVICE } from "../../components/internal/util/dockerNames.ts";
 import {
+  COMPOSE_SERVICE,
   InspectedContainer,
   type InspectedEndpoint,
-} from "../../components/internal/util/inspected.ts";
+} from "../../components/internal/index.ts";
 import { filterByLabels } from "./labels.ts";
 import { readJson } from "./readJson.ts";
 

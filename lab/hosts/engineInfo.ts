@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { type FactScript, type Facts, shellScript } from "../../components/internal/shell/facts.ts";
+import { type FactScript, type Facts, shellScript } from "../../components/internal/index.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 

@@ -1,7 +1,11 @@
 import * as z from "zod";
-import type { FactScript, Facts } from "../../components/internal/shell/facts.ts";
-import type { Advice } from "../../components/internal/util/finding.ts";
-import { chainedWithAnd, sh } from "../../components/internal/util/shell.ts";
+import {
+  type Advice,
+  chainedWithAnd,
+  type FactScript,
+  type Facts,
+  sh,
+} from "../../components/internal/index.ts";
 import { factsOn } from "./facts.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";

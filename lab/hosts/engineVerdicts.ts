@@ -1,7 +1,10 @@
-import type { Facts } from "../../components/internal/shell/facts.ts";
-import type { EngineSetting } from "../../components/internal/util/dockerNames.ts";
-import { type Finding, problem } from "../../components/internal/util/finding.ts";
-import { sh } from "../../components/internal/util/shell.ts";
+import {
+  type EngineSetting,
+  type Facts,
+  type Finding,
+  problem,
+  sh,
+} from "../../components/internal/index.ts";
 import { privateRange } from "./addresses.ts";
 import { type EngineInfo, engineInfo, nonDockerEngineName } from "./engineInfo.ts";
 import {

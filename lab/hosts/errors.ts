@@ -1,3 +1,3 @@
-import { UserError } from "../../components/internal/util/userError.ts";
+import { UserError } from "../../components/internal/index.ts";
 
 export class LabError extends UserError {}

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { readScript } from "../../components/internal/shell/scriptText.ts";
+import { readScript } from "../../components/internal/index.ts";
 import { leafKeys, Node } from "./etcd/keys.ts";
 import { ProbeError } from "./probeError.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";

@@ -3,7 +3,7 @@ import {
   type Facts,
   readFacts,
   shellScript,
-} from "../../components/internal/shell/facts.ts";
+} from "../../components/internal/index.ts";
 import type { HostSession } from "./session.ts";
 
 /**

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { PARENT_DRIVERS } from "../../components/internal/util/dockerNames.ts";
+import { PARENT_DRIVERS } from "../../components/internal/index.ts";
 import { needsRoot } from "./netnsExec.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";

@@ -1,5 +1,5 @@
 import { isIPv6, SocketAddress } from "node:net";
-import { readScript } from "../../components/internal/shell/scriptText.ts";
+import { readScript } from "../../components/internal/index.ts";
 import type { Container } from "./containers.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";

@@ -4,7 +4,7 @@ import {
   type Facts,
   readFacts,
   shellScript,
-} from "../../components/internal/shell/facts.ts";
+} from "../../components/internal/index.ts";
 import type { Topology } from "../../stacks/topology/topology.ts";
 import type { HostSession } from "./session.ts";
 

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { outsideQuotes, runOn, type Shell, sh } from "../../components/internal/util/shell.ts";
+import { outsideQuotes, runOn, type Shell, sh } from "../../components/internal/index.ts";
 import { type Container, nameInTopology, sharesContainerNetwork } from "./containers.ts";
 import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, parseInterfaces } from "./interfaces.ts";

@@ -1,5 +1,4 @@
-import { FIREWALL_FACTS, readFirewall } from "../../components/host/firewall/read.ts";
-import type { Firewall } from "../../components/host/firewall/rules.ts";
+import { FIREWALL_FACTS, type Firewall, readFirewall } from "../../components/host/index.ts";
 import type { Container } from "./containers.ts";
 import { factsOn } from "./facts.ts";
 import { type Interface, interfacesOf, namespacesOn } from "./interfaces.ts";

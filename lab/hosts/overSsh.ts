@@ -1,19 +1,19 @@
 import { resolve } from "node:path";
 import {
+  type CommandFailure,
   type HostShell,
   type Limits,
+  run,
   runScript,
   type ShellOutput,
-  SSH_FAILED,
-  sshShell,
-  textOf,
-} from "../../components/internal/shell/hostShell.ts";
-import {
   SSH_CONTROL_PERSIST_SEC,
+  SSH_FAILED,
   type SshTarget,
   sshOptions,
-} from "../../components/internal/shell/sshOptions.ts";
-import { type CommandFailure, run, TimeoutError } from "../../components/internal/util/run.ts";
+  sshShell,
+  TimeoutError,
+  textOf,
+} from "../../components/internal/index.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { accountHome } from "../../toolchain/home.ts";

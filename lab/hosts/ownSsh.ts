@@ -1,15 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { limitFunction } from "p-limit";
 import {
+  errorTail,
   type HostShell,
+  isUser,
   runScript,
   scriptOf,
   sshShell,
+  stripControlCharacters,
   textOf,
-} from "../../components/internal/shell/hostShell.ts";
-import { isUser } from "../../components/internal/shell/sshOptions.ts";
-import { stripControlCharacters } from "../../components/internal/util/controlCharacters.ts";
-import { errorTail } from "../../components/internal/util/run.ts";
+} from "../../components/internal/index.ts";
 import { LabError } from "./errors.ts";
 import type { HostSession } from "./session.ts";
 import { openSession, type Runner } from "./sessions.ts";

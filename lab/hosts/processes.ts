@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
-import { poll } from "../../components/internal/util/poll.ts";
+import { poll } from "../../components/internal/index.ts";
 
 /** A process on this machine, as read from /proc (proc_pid_stat(5)). */
 export interface Process {

@@ -1,5 +1,4 @@
-import type { Advice } from "../../components/internal/util/finding.ts";
-import { sh } from "../../components/internal/util/shell.ts";
+import { type Advice, sh } from "../../components/internal/index.ts";
 
 /** Returns the fix for a path on a read-only file system. mount takes only the mount point. */
 export const remountAdvice = (path: string): Advice => ({

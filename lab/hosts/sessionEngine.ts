@@ -1,6 +1,8 @@
-import { EngineReader } from "../../components/internal/util/engineReader.ts";
-import type { InspectedContainer } from "../../components/internal/util/inspected.ts";
-import { errorTail } from "../../components/internal/util/run.ts";
+import {
+  EngineReader,
+  errorTail,
+  type InspectedContainer,
+} from "../../components/internal/index.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 

@@ -1,6 +1,11 @@
-import { isInside, withoutPrefix } from "../../components/internal/util/cidr.ts";
-import { inspectObjects, type ObjectKind } from "../../components/internal/util/inspectObjects.ts";
-import { errorTail, run } from "../../components/internal/util/run.ts";
+import {
+  errorTail,
+  inspectObjects,
+  isInside,
+  type ObjectKind,
+  run,
+  withoutPrefix,
+} from "../../components/internal/index.ts";
 import { containersByName, readContainers, SERVICE_LABEL } from "./containers.ts";
 import { parseInterfaces } from "./interfaces.ts";
 import { type Network, readNetworks } from "./networks.ts";

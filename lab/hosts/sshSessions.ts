@@ -1,4 +1,4 @@
-import { scriptOf } from "../../components/internal/shell/hostShell.ts";
+import { scriptOf } from "../../components/internal/index.ts";
 import type { HostAccess } from "../../stacks/settings/access.ts";
 import { LabError } from "./errors.ts";
 import { runOverSsh } from "./overSsh.ts";

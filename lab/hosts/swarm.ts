@@ -1,7 +1,6 @@
 import * as z from "zod";
-import { failureTolerance } from "../../components/etcd/args/settings.ts";
-import { inspectObjects } from "../../components/internal/util/inspectObjects.ts";
-import { errorTail } from "../../components/internal/util/run.ts";
+import { failureTolerance } from "../../components/etcd/index.ts";
+import { errorTail, inspectObjects } from "../../components/internal/index.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession, HostSessions } from "./session.ts";

@@ -1,5 +1,4 @@
-import type { HostShell } from "../../components/internal/shell/hostShell.ts";
-import type { Finding } from "../../components/internal/util/finding.ts";
+import type { Finding, HostShell } from "../../components/internal/index.ts";
 import { logIn, parseDestination, type SshLogin } from "../hosts/ownSsh.ts";
 import type { ObservedHost } from "../hosts/session.ts";
 import { localHostSession } from "../hosts/sessions.ts";

@@ -1,14 +1,17 @@
-import { type ProjectRecord, parseRecord } from "../../components/compose/plan/record.ts";
-import { inPlain } from "../../components/internal/state/fromExport.ts";
-import { ComposeRecord } from "../../components/internal/state/records/container.ts";
+import { type ProjectRecord, parseRecord } from "../../components/compose/index.ts";
 import {
+  asSecret,
+  ComposeRecord,
   DOCKER_PROVIDER,
+  hasSecret,
+  inPlain,
   isStepOf,
+  MACHINE_LABEL,
+  nameIn,
+  parseMachineId,
+  revealed,
   type StoredResource,
-} from "../../components/internal/state/resource.ts";
-import { asSecret, hasSecret, revealed } from "../../components/internal/state/secrets.ts";
-import { MACHINE_LABEL, parseMachineId } from "../../components/internal/util/identity.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+} from "../../components/internal/index.ts";
 import { labelsOf } from "./state.ts";
 
 /** The machine id of a project's site; undefined for a project without `hosts`. */

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import type { Finding } from "../../components/internal/util/finding.ts";
+import type { Finding } from "../../components/internal/index.ts";
 import { exportEncrypted } from "./stack.ts";
 import { step } from "./step.ts";
 

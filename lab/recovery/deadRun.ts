@@ -1,4 +1,4 @@
-import type { Finding } from "../../components/internal/util/finding.ts";
+import type { Finding } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { orphans, type Process, terminateProcesses, visibleProcesses } from "../hosts/processes.ts";
 import { describeLock, type UnprovenLock } from "./lockGate.ts";

@@ -1,20 +1,18 @@
-import { onMachine } from "../../components/host/machines/knock.ts";
-import { machineOf, nameOfMachine, resourcesOn } from "../../components/host/machines/recorded.ts";
+import { machineOf, nameOfMachine, onMachine, resourcesOn } from "../../components/host/index.ts";
 import {
+  errorTail,
+  type Finding,
   type HostShell,
+  type InspectedContainer,
+  type InspectedNetwork,
+  inspectObjects,
   LOCAL_SHELL,
+  providerShell,
   runCommand,
   type ScriptShell,
-} from "../../components/internal/shell/hostShell.ts";
-import { providerShell, type Settings } from "../../components/internal/shell/providerShell.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import type { Finding } from "../../components/internal/util/finding.ts";
-import type {
-  InspectedContainer,
-  InspectedNetwork,
-} from "../../components/internal/util/inspected.ts";
-import { inspectObjects } from "../../components/internal/util/inspectObjects.ts";
-import { errorTail } from "../../components/internal/util/run.ts";
+  type Settings,
+  type StoredResource,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { logIn, parseDestination } from "../hosts/ownSsh.ts";
 import { removeContainer, STOP_MS } from "./removeContainer.ts";

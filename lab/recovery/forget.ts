@@ -1,13 +1,11 @@
+import { endpointOf, isSameMachine, type Machine, machineOf } from "../../components/host/index.ts";
 import {
-  endpointOf,
-  isSameMachine,
-  type Machine,
-  machineOf,
-} from "../../components/host/machines/recorded.ts";
-import { inPlain } from "../../components/internal/state/fromExport.ts";
-import { EtcdQuorumRecord } from "../../components/internal/state/records/etcd.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { nameIn, typeIn } from "../../components/internal/util/urn.ts";
+  EtcdQuorumRecord,
+  inPlain,
+  nameIn,
+  type StoredResource,
+  typeIn,
+} from "../../components/internal/index.ts";
 import { withoutLostServices } from "./composeRecord.ts";
 import { referenceTo, without } from "./state.ts";
 

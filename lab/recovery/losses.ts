@@ -1,15 +1,16 @@
-import { mayHoldData } from "../../components/compose/plan/stores.ts";
-import type { Mounts } from "../../components/container/args/mounts.ts";
+import { mayHoldData } from "../../components/compose/index.ts";
+import type { Mounts } from "../../components/container/index.ts";
 import {
+  abridged,
+  counted,
   EtcdMemberRecord,
   EtcdQuorumRecord,
   EtcdRosterRecord,
-} from "../../components/internal/state/records/etcd.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import type { Finding } from "../../components/internal/util/finding.ts";
-import { abridged, counted } from "../../components/internal/util/lists.ts";
-import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+  type Finding,
+  nameIn,
+  quoteIfNeeded,
+  type StoredResource,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import type { LostHost } from "./lostHosts.ts";
 import { CONTAINER } from "./state.ts";

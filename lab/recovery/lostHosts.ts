@@ -1,6 +1,10 @@
-import { type AskMachine, knock } from "../../components/host/machines/knock.ts";
-import { isSameMachine, type Machine } from "../../components/host/machines/recorded.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+import {
+  type AskMachine,
+  isSameMachine,
+  knock,
+  type Machine,
+} from "../../components/host/index.ts";
+import type { StoredResource } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { machinesIn, missingMachines } from "./missingMachines.ts";
 import { judgeLoss, type LossVerdict } from "./witness.ts";

@@ -1,16 +1,22 @@
-import { isAway, knock, type Response, usesSudo } from "../../components/host/machines/knock.ts";
 import {
   endpointOf,
+  isAway,
   isSameMachine,
+  knock,
   type Machine,
   machineOf,
   nameOfMachine,
+  type Response,
   resourcesOn,
-} from "../../components/host/machines/recorded.ts";
-import { EtcdMemberRecord } from "../../components/internal/state/records/etcd.ts";
-import { isSuperseded } from "../../components/internal/state/records/vm.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { MACHINE_LABEL, parseMachineId } from "../../components/internal/util/identity.ts";
+  usesSudo,
+} from "../../components/host/index.ts";
+import {
+  EtcdMemberRecord,
+  isSuperseded,
+  MACHINE_LABEL,
+  parseMachineId,
+  type StoredResource,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { recordedNodeOf } from "./recordedSwarms.ts";
 import { labelsOf, referenceTo } from "./state.ts";

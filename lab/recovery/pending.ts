@@ -1,7 +1,11 @@
-import { inPlain, type PendingOperation } from "../../components/internal/state/fromExport.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { type Finding, warning } from "../../components/internal/util/finding.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+import {
+  type Finding,
+  inPlain,
+  nameIn,
+  type PendingOperation,
+  type StoredResource,
+  warning,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type EngineObjects,

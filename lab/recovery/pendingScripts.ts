@@ -1,14 +1,23 @@
 import { randomBytes } from "node:crypto";
-import { isSameMachine, type Machine, machineOf } from "../../components/host/machines/recorded.ts";
-import { runRecordedVerb, unrecordedOutputOf } from "../../components/host/script/receipt.ts";
-import { inPlain, type PendingOperation } from "../../components/internal/state/fromExport.ts";
-import { ReceiptRecord } from "../../components/internal/state/records/script.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { markedForRerun } from "../../components/internal/state/scriptRun.ts";
-import { asSecret, hasSecret } from "../../components/internal/state/secrets.ts";
-import type { Finding } from "../../components/internal/util/finding.ts";
-import { errorTail } from "../../components/internal/util/run.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+import {
+  isSameMachine,
+  type Machine,
+  machineOf,
+  runRecordedVerb,
+  unrecordedOutputOf,
+} from "../../components/host/index.ts";
+import {
+  asSecret,
+  errorTail,
+  type Finding,
+  hasSecret,
+  inPlain,
+  markedForRerun,
+  nameIn,
+  type PendingOperation,
+  ReceiptRecord,
+  type StoredResource,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { keepingEdges, referenceTo } from "./state.ts";
 import { stepFor } from "./step.ts";

@@ -1,8 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { askingMachines } from "../../components/host/machines/knock.ts";
-import { inPlain } from "../../components/internal/state/fromExport.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import type { Finding } from "../../components/internal/util/finding.ts";
+import { askingMachines } from "../../components/host/index.ts";
+import { type Finding, inPlain, type StoredResource } from "../../components/internal/index.ts";
 import { copyStep } from "./copy.ts";
 import { orphanStepsIn, staleLockStep, unprovenLockStep } from "./deadRun.ts";
 import { forgetMachines, resourcesToForget } from "./forget.ts";

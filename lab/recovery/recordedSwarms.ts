@@ -1,11 +1,12 @@
-import { type Machine, machineOf } from "../../components/host/machines/recorded.ts";
-import { SwarmNodeRecord, SwarmRoleRecord } from "../../components/internal/state/records/swarm.ts";
+import { type Machine, machineOf } from "../../components/host/index.ts";
 import {
   isStepOf,
+  nameIn,
   type StoredResource,
+  SwarmNodeRecord,
+  SwarmRoleRecord,
   stepNameOf,
-} from "../../components/internal/state/resource.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+} from "../../components/internal/index.ts";
 
 // Reads swarms from the scripts of their nodes. The list of roles is on the first manager, and is
 // forgotten with that host.

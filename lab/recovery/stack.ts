@@ -1,11 +1,11 @@
-import { ExportedState } from "../../components/internal/state/fromExport.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
 import {
   type CommandFailure,
+  ExportedState,
   errorTail,
   type RunOptions,
   run,
-} from "../../components/internal/util/run.ts";
+  type StoredResource,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { type Lock, locksInError } from "./locks.ts";
 

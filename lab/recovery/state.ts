@@ -1,5 +1,4 @@
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { revealed } from "../../components/internal/state/secrets.ts";
+import { revealed, type StoredResource } from "../../components/internal/index.ts";
 
 export const CONTAINER = "docker:index/container:Container";
 export const NETWORK = "docker:index/network:Network";

@@ -1,4 +1,4 @@
-import type { Finding } from "../../components/internal/util/finding.ts";
+import type { Finding } from "../../components/internal/index.ts";
 
 /**
  * Builds a step of a repair plan. A step is a finding whose `repair` function performs the repair,

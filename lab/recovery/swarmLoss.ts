@@ -1,9 +1,10 @@
-import { failureTolerance } from "../../components/etcd/args/settings.ts";
-import type { AskMachine } from "../../components/host/machines/knock.ts";
-import { lockedManagerAdvice, type Standing } from "../../components/host/machines/standing.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { type Finding, warning } from "../../components/internal/util/finding.ts";
-import { sh } from "../../components/internal/util/shell.ts";
+import { failureTolerance } from "../../components/etcd/index.ts";
+import {
+  type AskMachine,
+  lockedManagerAdvice,
+  type Standing,
+} from "../../components/host/index.ts";
+import { type Finding, type StoredResource, sh, warning } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type RecordedNode,

@@ -1,9 +1,12 @@
-import { failureTolerance } from "../../components/etcd/args/settings.ts";
-import type { AskMachine } from "../../components/host/machines/knock.ts";
-import type { Machine } from "../../components/host/machines/recorded.ts";
-import { parseStanding, STANDING, type Standing } from "../../components/host/machines/standing.ts";
-import { readFacts } from "../../components/internal/shell/facts.ts";
-import { poll } from "../../components/internal/util/poll.ts";
+import { failureTolerance } from "../../components/etcd/index.ts";
+import {
+  type AskMachine,
+  type Machine,
+  parseStanding,
+  STANDING,
+  type Standing,
+} from "../../components/host/index.ts";
+import { poll, readFacts } from "../../components/internal/index.ts";
 import type { RecordedNode } from "./recordedSwarms.ts";
 
 /** A manager needs up to 17 s to miss a node, and as long to elect a new leader. */

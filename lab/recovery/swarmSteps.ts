@@ -1,7 +1,12 @@
-import { onMachine } from "../../components/host/machines/knock.ts";
-import { type FactScript, readFacts, shellScript } from "../../components/internal/shell/facts.ts";
-import { runScript, textOf } from "../../components/internal/shell/hostShell.ts";
-import type { Finding } from "../../components/internal/util/finding.ts";
+import { onMachine } from "../../components/host/index.ts";
+import {
+  type FactScript,
+  type Finding,
+  readFacts,
+  runScript,
+  shellScript,
+  textOf,
+} from "../../components/internal/index.ts";
 import type { RecordedNode } from "./recordedSwarms.ts";
 import { STOP_MS } from "./removeContainer.ts";
 import { step } from "./step.ts";

@@ -1,11 +1,14 @@
-import { isAnonymous } from "../../components/container/args/mounts.ts";
-import type { PendingOperation } from "../../components/internal/state/fromExport.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { COMPOSE_PROJECT } from "../../components/internal/util/dockerNames.ts";
-import type { Finding } from "../../components/internal/util/finding.ts";
-import { CREATOR_LABEL } from "../../components/internal/util/identity.ts";
-import type { InspectedContainer } from "../../components/internal/util/inspected.ts";
-import { type Shell, sh } from "../../components/internal/util/shell.ts";
+import { isAnonymous } from "../../components/container/index.ts";
+import {
+  COMPOSE_PROJECT,
+  CREATOR_LABEL,
+  type Finding,
+  type InspectedContainer,
+  type PendingOperation,
+  type Shell,
+  type StoredResource,
+  sh,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type EngineAccess,

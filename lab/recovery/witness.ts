@@ -1,25 +1,26 @@
-import type { AskMachine } from "../../components/host/machines/knock.ts";
 import {
+  type AskMachine,
   type Endpoint,
+  endpointOf,
+  expectedTraces,
+  type Machine,
+  nameOfMachine,
   type Reach,
   reachIn,
   reachScript,
-} from "../../components/host/machines/reach.ts";
-import {
-  endpointOf,
-  type Machine,
-  nameOfMachine,
   resourcesOn,
-} from "../../components/host/machines/recorded.ts";
-import { expectedTraces, showsTrace, TRACES } from "../../components/host/machines/traces.ts";
-import { LOOPBACK_HOST } from "../../components/internal/ssh/response.ts";
+  showsTrace,
+  TRACES,
+} from "../../components/host/index.ts";
 import {
+  DOCKER_PROVIDER,
   EtcdMemberRecord,
   EtcdQuorumRecord,
-} from "../../components/internal/state/records/etcd.ts";
-import { SwarmNodeRecord } from "../../components/internal/state/records/swarm.ts";
-import { DOCKER_PROVIDER, type StoredResource } from "../../components/internal/state/resource.ts";
-import { PORTS } from "../../components/internal/util/ports.ts";
+  LOOPBACK_HOST,
+  PORTS,
+  type StoredResource,
+  SwarmNodeRecord,
+} from "../../components/internal/index.ts";
 import type { MissingMachine } from "./missingMachines.ts";
 import { referenceTo } from "./state.ts";
 

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as z from "zod";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+import type { StoredResource } from "../../components/internal/index.ts";
 import { lastOutputs } from "../settings/lastOutputs.ts";
 
 // Needed by: Pulumi states written by the first 0.1.0 release (commit 81c5658).

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { hostOf, nodeId, parseNodeId } from "../../components/internal/util/nodeId.ts";
+import { hostOf, nodeId, parseNodeId } from "../../components/internal/index.ts";
 import { OUTSIDER, overlayContainer } from "../checks/overlayNames.ts";
 import type { HostRecord, RecordedHost } from "../settings/hostRecord.ts";
 import { MAX_HOSTS } from "../values/fields.ts";

@@ -1,6 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { markProgramAsLab } from "../../components/internal/pulumi/commandLines.ts";
-import { logWarning } from "../../components/internal/pulumi/log.ts";
+import { logWarning, markProgramAsLab } from "../../components/forLabs.ts";
 import type { Check } from "../checks/kinds.ts";
 import { placeCheckOnHost } from "../checks/onHost.ts";
 import { checksOf, type LabOutputs } from "../checks/schema.ts";

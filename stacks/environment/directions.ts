@@ -1,6 +1,4 @@
-import { isAddress, isInside } from "../../components/internal/util/cidr.ts";
-import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
-import { LOOPBACK } from "../../components/internal/util/ranges.ts";
+import { isAddress, isInside, LOOPBACK, quoteIfNeeded } from "../../components/internal/index.ts";
 import type { OwnHost } from "../settings/hosts.ts";
 import { publishAddressOn } from "../settings/placement.ts";
 import { nodeAddresses } from "../settings/practiceNodes.ts";

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { HostImage } from "../../components/image/HostImage.ts";
-import { ImageCopy } from "../../components/image/ImageCopy.ts";
+import { HostImage } from "../../components/forLabs.ts";
+import { ImageCopy } from "../../components/index.ts";
 import { LAB_TYPE } from "../labs/index.ts";
 import type { Config } from "../settings/resolved.ts";
 import { type ServiceName, sourceOnHost } from "./images.ts";

@@ -1,10 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { HostImageArgs } from "../../components/image/HostImage.ts";
-import { DEBIAN } from "../../components/image/packagedImage.ts";
-import { type BuiltImage, builtImageTag } from "../../components/image/service/builtImage.ts";
-import { contentHash } from "../../components/image/service/contentHash.ts";
+import {
+  builtImageTag,
+  contentHash,
+  DEBIAN,
+  type HostImageArgs,
+} from "../../components/image/index.ts";
+import type { BuiltImage } from "../../components/index.ts";
 
 /** The short names of the Docker images that the labs use. */
 export type ServiceName =

@@ -1,13 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { ComposeProjectArgs } from "../../components/compose/args.ts";
-import { LAB_CONTAINER_DEFAULTS } from "../../components/container/args/labDefaults.ts";
-import type { NetworkPlace } from "../../components/container/args/parts.ts";
-import { Container, type ContainerArgs } from "../../components/container/Container.ts";
-import { RemoteEngine } from "../../components/host/RemoteEngine.ts";
-import { watchDeclarations } from "../../components/internal/pulumi/abandoned.ts";
-import { isEngineNetwork } from "../../components/internal/util/dockerNames.ts";
-import { objectName, ownerLabels } from "../../components/internal/util/identity.ts";
-import { BridgeNetwork, type BridgeNetworkArgs } from "../../components/network/BridgeNetwork.ts";
+import { LAB_CONTAINER_DEFAULTS } from "../../components/container/index.ts";
+import { watchDeclarations } from "../../components/forLabs.ts";
+import {
+  BridgeNetwork,
+  type BridgeNetworkArgs,
+  type ComposeProjectArgs,
+  Container,
+  type ContainerArgs,
+  type NetworkPlace,
+  RemoteEngine,
+} from "../../components/index.ts";
+import { isEngineNetwork, objectName, ownerLabels } from "../../components/internal/index.ts";
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
 import {

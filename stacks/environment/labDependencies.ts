@@ -1,7 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Host, SshHost } from "../../components/host/HostScript.ts";
-import type { RemoteEngine } from "../../components/host/RemoteEngine.ts";
-import type { Identity } from "../../components/internal/util/identity.ts";
+import type { Host, RemoteEngine, SshHost } from "../../components/index.ts";
+import type { Identity } from "../../components/internal/index.ts";
 import type { HostName } from "../topology/parts.ts";
 import type { ServiceName } from "./images.ts";
 

@@ -1,14 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { SshHost } from "../../components/host/HostScript.ts";
-import { RemoteEngine } from "../../components/host/RemoteEngine.ts";
-import { SshKey } from "../../components/host/SshKey.ts";
-import { gated } from "../../components/internal/pulumi/gated.ts";
-import { withoutPrivateKey } from "../../components/internal/shell/sshOptions.ts";
-import { hostAddress } from "../../components/internal/util/cidr.ts";
-import { type Identity, ownerOf } from "../../components/internal/util/identity.ts";
-import { PracticeNode } from "../../components/practice/PracticeNode.ts";
-import { PracticeVm } from "../../components/practice/PracticeVm.ts";
-import { VmDisk } from "../../components/practice/VmDisk.ts";
+import { gated, PracticeVm, VmDisk } from "../../components/forLabs.ts";
+import { PracticeNode, RemoteEngine, type SshHost, SshKey } from "../../components/index.ts";
+import {
+  hostAddress,
+  type Identity,
+  ownerOf,
+  withoutPrivateKey,
+} from "../../components/internal/index.ts";
 import type { LabName } from "../labs/index.ts";
 import type { HostAccess } from "../settings/access.ts";
 import type { OwnHost } from "../settings/hosts.ts";

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { unknown, valueIfKnown } from "../../components/internal/pulumi/sdk.ts";
-import { recordedState } from "../../components/internal/state/fromSdk.ts";
+import { recordedState, unknown, valueIfKnown } from "../../components/forLabs.ts";
 import { type HostRecord, hostRecordOf } from "../settings/hostRecord.ts";
 import { RECORD_TYPE, stackOutputs } from "../settings/lastOutputs.ts";
 import type { Config } from "../settings/resolved.ts";

@@ -1,8 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { DockerEngine } from "../../components/host/DockerEngine.ts";
-import type { Host } from "../../components/host/HostScript.ts";
-import { ownerOf } from "../../components/internal/util/identity.ts";
-import { AddressReservation } from "../../components/network/AddressReservation.ts";
+import { AddressReservation } from "../../components/forLabs.ts";
+import { DockerEngine, type Host } from "../../components/index.ts";
+import { ownerOf } from "../../components/internal/index.ts";
 import { hostEngine, peersOf } from "../settings/hostNeeds.ts";
 import { publishAddressOn, usesWorkstation } from "../settings/placement.ts";
 import { reservationsOn } from "../settings/reservations.ts";

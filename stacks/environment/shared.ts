@@ -1,5 +1,5 @@
-import { EngineIdentity } from "../../components/host/EngineIdentity.ts";
-import { ServiceImage } from "../../components/image/ServiceImage.ts";
+import { EngineIdentity } from "../../components/forLabs.ts";
+import { ServiceImage } from "../../components/index.ts";
 import { hasEtcdTls } from "../settings/etcdCluster.ts";
 import { usesLocalEngine } from "../settings/hostNeeds.ts";
 import { hostsOfSingleHostLabs } from "../settings/placement.ts";

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { engineChainKey, lastInChain } from "../../components/host/engine/dependencyChain.ts";
-import type { RemoteEngine } from "../../components/host/RemoteEngine.ts";
-import { MACHINE_LABEL } from "../../components/internal/util/identity.ts";
+import { engineChainKey, lastInChain } from "../../components/host/index.ts";
+import type { RemoteEngine } from "../../components/index.ts";
+import { MACHINE_LABEL } from "../../components/internal/index.ts";
 import { machineOf, publishAddressOn } from "../settings/placement.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { LabDependencies, LabHost, Site } from "./labDependencies.ts";

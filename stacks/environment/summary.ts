@@ -1,8 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { logInfo } from "../../components/internal/pulumi/log.ts";
-import { connection } from "../../components/internal/pulumi/sdk.ts";
-import { recordedState } from "../../components/internal/state/fromSdk.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { connection, logInfo, recordedState } from "../../components/forLabs.ts";
+import type { StoredResource } from "../../components/internal/index.ts";
 import { lastOutputs, stackOutputs } from "../settings/lastOutputs.ts";
 import { cliHidesOutputs, wantsSummary } from "../settings/readConfig.ts";
 import { differsFromRecorded, overviewOf } from "../topology/overview.ts";

@@ -1,8 +1,4 @@
-import {
-  type Identity,
-  interfaceName,
-  objectName,
-} from "../../components/internal/util/identity.ts";
+import { type Identity, interfaceName, objectName } from "../../components/internal/index.ts";
 import { describedLab, LAB_NAMES } from "../labs/index.ts";
 
 // Names of the lab objects that cannot carry Docker labels, such as network namespaces and

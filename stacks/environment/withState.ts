@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { logWarning } from "../../components/internal/pulumi/log.ts";
-import { recordedState } from "../../components/internal/state/fromSdk.ts";
+import { logWarning, recordedState } from "../../components/forLabs.ts";
 import { lostSettingsProblem, type StackConfig } from "../settings/displaced.ts";
 import { fitToState } from "../settings/fitToState.ts";
 import { renameProblem } from "../settings/renamed.ts";

@@ -1,8 +1,6 @@
 import type * as z from "zod";
-import type { EngineSource } from "../../components/host/docker/source.ts";
-import type { EngineSetting } from "../../components/internal/util/dockerNames.ts";
-import type { Identity } from "../../components/internal/util/identity.ts";
-import { text } from "../../components/internal/util/words.ts";
+import type { EngineSource } from "../../components/host/index.ts";
+import { type EngineSetting, type Identity, text } from "../../components/internal/index.ts";
 import type { ServiceName } from "../environment/images.ts";
 import { LOCAL } from "../values/fields.ts";
 

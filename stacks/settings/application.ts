@@ -1,21 +1,24 @@
 import { resolve } from "node:path";
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { unknownServiceProblems } from "../../components/compose/connect/names.ts";
-import { whyOverlay } from "../../components/compose/plan/acrossHosts.ts";
-import { type History, historyOf } from "../../components/compose/plan/history.ts";
-import { planProject } from "../../components/compose/plan/plan.ts";
-import { PROJECT_TYPE } from "../../components/compose/plan/resourceNames.ts";
-import type { ComposePlan, Site } from "../../components/compose/plan/types.ts";
-import { expectationProblems } from "../../components/compose/prove/expect/problems.ts";
 import {
   ComposeError,
+  type ComposePlan,
+  expectationProblems,
   findCompose,
+  type History,
+  historyOf,
+  markOf,
   OLDEST_COMPOSE,
-} from "../../components/compose/read/command.ts";
-import { readProject, throwIfComposeProblems } from "../../components/compose/read/readProject.ts";
-import { markOf } from "../../components/compose/read/variables/marks.ts";
-import { renameAndMoveProblems } from "../../components/compose/review/moves.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+  PROJECT_TYPE,
+  planProject,
+  readProject,
+  renameAndMoveProblems,
+  type Site,
+  throwIfComposeProblems,
+  unknownServiceProblems,
+  whyOverlay,
+} from "../../components/compose/index.ts";
+import type { StoredResource } from "../../components/internal/index.ts";
 import { CHECKOUT_COMPOSE, PROJECT } from "../../toolchain/environment.ts";
 import { LOCAL } from "../values/fields.ts";
 import { machineOf, publishAddressOn } from "./placement.ts";

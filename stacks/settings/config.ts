@@ -1,13 +1,13 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
 import type * as z from "zod";
-import { isInside } from "../../components/internal/util/cidr.ts";
-import { DEFAULT_ENGINE } from "../../components/internal/util/dockerNames.ts";
 import {
+  DEFAULT_ENGINE,
   defaultPort,
   defaultSubnet,
   type Identity,
-} from "../../components/internal/util/identity.ts";
-import { LOOPBACK } from "../../components/internal/util/ranges.ts";
+  isInside,
+  LOOPBACK,
+} from "../../components/internal/index.ts";
 import { describedLab, LAB_NAMES, type LabSettings } from "../labs/index.ts";
 import type { HostSettings } from "../values/fields.ts";
 import { twoCountersProblems, withOneHitCounter } from "./hitCounters.ts";

@@ -1,6 +1,4 @@
-import { SwarmNodeRecord } from "../../components/internal/state/records/swarm.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+import { nameIn, type StoredResource, SwarmNodeRecord } from "../../components/internal/index.ts";
 import { checkedLabs } from "../compat/firstRelease.ts";
 import { LAB_TYPE } from "../labs/index.ts";
 import { nodeNames } from "./practiceNodes.ts";

@@ -1,6 +1,9 @@
-import { isStepOf, type StoredResource } from "../../components/internal/state/resource.ts";
-import { scriptRunOf } from "../../components/internal/state/scriptRun.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+import {
+  isStepOf,
+  nameIn,
+  type StoredResource,
+  scriptRunOf,
+} from "../../components/internal/index.ts";
 import type { Config } from "./resolved.ts";
 
 /** The major version of Docker in Debian 12. */

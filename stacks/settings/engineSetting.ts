@@ -1,5 +1,5 @@
 import { existsSync, realpathSync } from "node:fs";
-import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
+import { quoteIfNeeded } from "../../components/internal/index.ts";
 
 /**
  * Returns an error message if the Docker provider's settings select a different engine from

@@ -1,5 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+import type { StoredResource } from "../../components/internal/index.ts";
 import { withApplication } from "./application.ts";
 import { downgradeProblem } from "./downgrade.ts";
 import { swarmCounterProblem } from "./hitCounters.ts";

@@ -1,6 +1,5 @@
-import { REDIS } from "../../components/container/hit-counter/services.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+import { REDIS } from "../../components/container/index.ts";
+import { nameIn, type StoredResource } from "../../components/internal/index.ts";
 import type { LabSettings } from "../labs/index.ts";
 import { HITS_VOLUME } from "../labs/swarm/description.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";

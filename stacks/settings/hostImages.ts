@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { expected } from "../../components/internal/util/words.ts";
+import { expected } from "../../components/internal/index.ts";
 
 const AN_IMAGE = expected("an image such as registry.example/redis:7");
 const reference = z

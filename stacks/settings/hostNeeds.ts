@@ -1,4 +1,4 @@
-import type { EngineSource } from "../../components/host/docker/source.ts";
+import type { EngineSource } from "../../components/host/index.ts";
 import { describedLab } from "../labs/index.ts";
 import { hasPracticeNodes, hostsOf, labsOn } from "./placement.ts";
 import type { Config } from "./resolved.ts";

@@ -1,7 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { JumpHost } from "../../components/host/HostScript.ts";
-import { withoutPrivateKey } from "../../components/internal/shell/sshOptions.ts";
-import { printable } from "../../components/internal/util/printable.ts";
+import type { JumpHost } from "../../components/index.ts";
+import { printable, withoutPrivateKey } from "../../components/internal/index.ts";
 import { expectedHostKey, type HostSettings } from "../values/fields.ts";
 import type { HostAccess } from "./access.ts";
 import { knownHostKey, USUAL_FILES } from "./hostKeys.ts";

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
+import { quoteIfNeeded } from "../../components/internal/index.ts";
 import { readUserFile } from "./userFile.ts";
 
 /**

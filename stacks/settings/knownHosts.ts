@@ -1,6 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { keyOf } from "../../components/internal/shell/sshOptions.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+import { keyOf, type StoredResource } from "../../components/internal/index.ts";
 import { InferredHostRecord } from "../compat/inferredHosts.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { HostRecord } from "./hostRecord.ts";

@@ -1,4 +1,4 @@
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+import type { StoredResource } from "../../components/internal/index.ts";
 
 /**
  * The type token of the resource that stores a copy of the stack's outputs (see

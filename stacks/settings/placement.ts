@@ -1,4 +1,4 @@
-import { machineId } from "../../components/internal/util/identity.ts";
+import { machineId } from "../../components/internal/index.ts";
 import { describedLab, type LabName } from "../labs/index.ts";
 import type { HostName } from "../topology/parts.ts";
 import { EVERY_ADDRESS, LOCAL } from "../values/fields.ts";

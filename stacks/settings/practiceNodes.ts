@@ -1,4 +1,4 @@
-import { hostAddress } from "../../components/internal/util/cidr.ts";
+import { hostAddress } from "../../components/internal/index.ts";
 import type { HostObjects } from "../labs/describe.ts";
 import type { LabName, LabSettings } from "../labs/index.ts";
 

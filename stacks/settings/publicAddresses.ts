@@ -1,4 +1,4 @@
-import { isPublic, PRIVATE } from "../../components/internal/util/ranges.ts";
+import { isPublic, PRIVATE } from "../../components/internal/index.ts";
 import { describedLab } from "../labs/index.ts";
 import { EVERY_ADDRESS } from "../values/fields.ts";
 import { isSwarmPublished } from "../values/publishing.ts";

@@ -1,7 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { logInfo } from "../../components/internal/pulumi/log.ts";
-import { ownIdentity } from "../../components/internal/pulumi/ownLabels.ts";
-import { DEFAULT_ENGINE } from "../../components/internal/util/dockerNames.ts";
+import { logInfo, ownIdentity } from "../../components/forLabs.ts";
+import { DEFAULT_ENGINE } from "../../components/internal/index.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
 import { parseConfig, settingPaths } from "./config.ts";
 import type { StackConfig } from "./displaced.ts";

@@ -1,4 +1,4 @@
-import type { StoredResource } from "../../components/internal/state/resource.ts";
+import type { StoredResource } from "../../components/internal/index.ts";
 import type { Config } from "./resolved.ts";
 
 /**

@@ -1,7 +1,5 @@
 import * as z from "zod";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { MACHINE_LABEL } from "../../components/internal/util/identity.ts";
-import { nameIn } from "../../components/internal/util/urn.ts";
+import { MACHINE_LABEL, nameIn, type StoredResource } from "../../components/internal/index.ts";
 import { LOCAL } from "../values/fields.ts";
 import { machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";

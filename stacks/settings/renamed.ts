@@ -1,7 +1,10 @@
-import { OwnerRecord } from "../../components/internal/state/records/script.ts";
-import type { StoredResource } from "../../components/internal/state/resource.ts";
-import { type Identity, ownerOf } from "../../components/internal/util/identity.ts";
-import { quoteIfNeeded } from "../../components/internal/util/quote.ts";
+import {
+  type Identity,
+  OwnerRecord,
+  ownerOf,
+  quoteIfNeeded,
+  type StoredResource,
+} from "../../components/internal/index.ts";
 
 /**
  * Returns the owner mark (`project/stack`) with which dockernet's shell scripts tagged the

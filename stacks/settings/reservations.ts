@@ -1,9 +1,9 @@
-import { overlap } from "../../components/internal/util/cidr.ts";
 import {
   type Identity,
   interfaceName,
   objectName,
-} from "../../components/internal/util/identity.ts";
+  overlap,
+} from "../../components/internal/index.ts";
 import type { HostObjects } from "../labs/describe.ts";
 import { describedLab, LAB_NAMES, type LabName } from "../labs/index.ts";
 import type { HostName } from "../topology/parts.ts";

@@ -1,6 +1,6 @@
-import type { ComposeProjectArgs } from "../../components/compose/args.ts";
-import type { ComposePlan } from "../../components/compose/plan/types.ts";
-import type { Identity } from "../../components/internal/util/identity.ts";
+import type { ComposePlan } from "../../components/compose/index.ts";
+import type { ComposeProjectArgs } from "../../components/index.ts";
+import type { Identity } from "../../components/internal/index.ts";
 import type { ImageOrigin } from "../environment/images.ts";
 import type { LabName, LabSettings } from "../labs/index.ts";
 import type { HostImageSettings } from "./hostImages.ts";

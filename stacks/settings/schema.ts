@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { expected, valueProblem } from "../../components/internal/util/words.ts";
+import { expected, valueProblem } from "../../components/internal/index.ts";
 import { describedLab, LAB_NAMES, type LABS, LABS_BY_ROW, type LabName } from "../labs/index.ts";
 import {
   addressRefinement,

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
-import { agentKeys, agentProblem, fingerprintsIn } from "../../components/internal/ssh/agent.ts";
+import { agentKeys, agentProblem, fingerprintsIn } from "../../components/internal/index.ts";
 import { accountHome } from "../../toolchain/home.ts";
 import { hasPassphrase, isPublicKey, keyFileProblem } from "./keyFile.ts";
 import { expandHomePath, pathOf, SSH_TOOL_TIMEOUT_MS, type SshConfig } from "./sshConfig.ts";

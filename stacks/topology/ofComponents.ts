@@ -1,7 +1,5 @@
-import { clientUrl, type MemberIdentity, peerUrl } from "../../components/etcd/args/settings.ts";
-import { hostAddress, parseCidr } from "../../components/internal/util/cidr.ts";
-import { hostId, nodeId } from "../../components/internal/util/nodeId.ts";
-import { PORTS } from "../../components/internal/util/ports.ts";
+import { clientUrl, type MemberIdentity, peerUrl } from "../../components/etcd/index.ts";
+import { hostAddress, hostId, nodeId, PORTS, parseCidr } from "../../components/internal/index.ts";
 import {
   containerPart,
   type HostName,

@@ -1,7 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
-import { stripControlCharacters } from "../../components/internal/util/controlCharacters.ts";
-import { GWBRIDGE } from "../../components/internal/util/dockerNames.ts";
-import { hostOf, parseNodeId } from "../../components/internal/util/nodeId.ts";
+import {
+  GWBRIDGE,
+  hostOf,
+  parseNodeId,
+  stripControlCharacters,
+} from "../../components/internal/index.ts";
 import { SERVICES } from "../labs/swarm/checks.ts";
 import { Topology, type TopologyLink, type TopologyNode } from "./topology.ts";
 

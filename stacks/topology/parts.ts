@@ -1,5 +1,4 @@
-import { GWBRIDGE, PARENT_DRIVERS } from "../../components/internal/util/dockerNames.ts";
-import { hostId, nodeId } from "../../components/internal/util/nodeId.ts";
+import { GWBRIDGE, hostId, nodeId, PARENT_DRIVERS } from "../../components/internal/index.ts";
 
 /**
  * The kinds of topology nodes. `TopologyNode` in stacks/topology/topology.ts explains each kind.

@@ -1,16 +1,19 @@
 import * as z from "zod";
-import { isHostKey, isUser } from "../../components/internal/shell/sshOptions.ts";
 import {
   cableProblem,
+  expected,
   hostAddress,
   isAddress,
+  isHostKey,
   isHostOf,
   isInside,
+  isUser,
+  LOOPBACK,
   parseCidr,
+  reservedProblem,
+  text,
   withoutPrefix,
-} from "../../components/internal/util/cidr.ts";
-import { LOOPBACK, reservedProblem } from "../../components/internal/util/ranges.ts";
-import { expected, text } from "../../components/internal/util/words.ts";
+} from "../../components/internal/index.ts";
 
 /** The maximum number of hosts in an environment, whether practice nodes or the user's hosts. */
 export const MAX_HOSTS = 7;

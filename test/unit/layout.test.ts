@@ -57,16 +57,16 @@ const layerOf = (file: string): number =>
 const inFolder = (folder: string) => files.filter((file) => file.startsWith(folder));
 const textOf = (file: string) => readFileSync(join(PROJECT, file), "utf8");
 
-/** Returns the `roots` and every file that they import, directly or indirectly, even for types. */
-function reachedFrom(roots: readonly string[]): string[] {
+/** Returns the `roots` and every file that they import, directly or indirectly. */
+function reachedFrom(roots: readonly string[], loaded = false): string[] {
   const reached = new Set(roots);
-  for (const file of reached) for (const imported of importsOf(file)) reached.add(imported);
+  for (const file of reached) for (const imported of importsOf(file, loaded)) reached.add(imported);
   return [...reached];
 }
 
 /** Returns true if a file imports a Pulumi package at run time, not just the package's types. */
 const loadsPulumi = (file: string): boolean =>
-  /^import (?!type )[^;]*"@pulumi\//m.test(textOf(file));
+  /^import (?!type )[^;]*"@pulumi\/\w+"/m.test(textOf(file));
 
 const formatImports = (found: readonly Import[]) =>
   found.map(([file, imported]) => `${file} imports ${imported}`);
@@ -128,6 +128,48 @@ describe("the map of components/", () => {
     assert.ok(across.some(([file]) => file.endsWith(".sh")));
     const upward = across.filter(([file, used]) => layerOfPart(used) >= layerOfPart(file));
     assert.deepEqual(formatImports(upward), []);
+  });
+
+  it("lets the labs import only the entry files", () => {
+    const ofLabs = imports.filter(
+      ([file, imported]) =>
+        /^(lab\/|stacks\/|index\.ts)/.test(file) && imported.startsWith("components/"),
+    );
+    const ENTRY = /^components\/((\w+\/)?index|forLabs)\.ts$/;
+    assert.deepEqual(formatImports(ofLabs.filter(([, imported]) => !ENTRY.test(imported))), []);
+  });
+
+  it("loads no Pulumi through a subject's entry file, which only the labs import", () => {
+    const entries = globSync("components/*/index.ts", { cwd: PROJECT });
+    assert.notEqual(entries.length, 0);
+    assert.deepEqual(reachedFrom(entries, true).filter(loadsPulumi), []);
+    assert.deepEqual(formatImports(uses.filter(([, used]) => entries.includes(used))), []);
+  });
+
+  it("reads stored scripts and their variables only in internal/state/", () => {
+    const outside = files.filter(
+      (file) =>
+        /^(components|lab|stacks)\//.test(file) && !file.startsWith("components/internal/state/"),
+    );
+    const STORED =
+      /\b(outputs|inputs|last\w*)\)?\??\.stdin\b|\{[^}]*\bstdin\b[^}]*\} = \w*\.?(outputs|inputs)\b|state\/variables\.ts/;
+    assert.deepEqual(
+      outside.filter((file) => STORED.test(textOf(file))),
+      [],
+    );
+  });
+
+  it("names releases only where old shapes are converted, and enters a compat/ through one file", () => {
+    const CONVERTING = /\/compat\/|^components\/internal\/|^components\/compose\/plan\/record\.ts/;
+    const namesRelease = (file: string) =>
+      /(?<![\d.])(0\.1|1\.[0-5])\.0(?!\.?\d)/.test(textOf(file));
+    const others = inFolder("components/").filter((file) => !CONVERTING.test(file));
+    assert.deepEqual(others.filter(namesRelease), []);
+    const entered = uses.filter(
+      ([file, used]) => used.includes("/compat/") && dirname(file) !== dirname(used),
+    );
+    const entries = [...new Set(entered.map(([, used]) => used))];
+    assert.deepEqual(entries.map(dirname), [...new Set(entries.map(dirname))]);
   });
 
   it("lets no subfolders of host/ or internal/ use each other in a cycle", () => {

@@ -5,12 +5,12 @@ import { logWarning } from "../../internal/pulumi/log.ts";
 import { probeRunState, reportUnknown } from "../../internal/pulumi/probing.ts";
 import { perRun, possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { SSH_FAILED } from "../../internal/shell/hostShell.ts";
+import { recordedUnderAlias } from "../../internal/state/aliases.ts";
 import {
   type RecordedOutputs,
   recordedChild,
   recordedOfType,
 } from "../../internal/state/fromSdk.ts";
-import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
 import { DIGESTS_LABEL } from "../../internal/util/digest.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import type { CommandFailure } from "../../internal/util/run.ts";

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced } from "../../internal/pulumi/veto.ts";
-import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
+import { recordedUnderAlias } from "../../internal/state/aliases.ts";
 import { DigestsRecord } from "../../internal/state/records/container.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
 import { nameIn, parentUrn, typeIn } from "../../internal/util/urn.ts";

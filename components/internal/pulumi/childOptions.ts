@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { withoutPlainAliases } from "../state/plainAliases.ts";
 import { watchDeclarations } from "./abandoned.ts";
+import { withoutPlainAliases } from "./plainAliases.ts";
 import { portableTrigger } from "./portableTrigger.ts";
 import { prepareSdk } from "./sdk.ts";
 

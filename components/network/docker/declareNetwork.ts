@@ -6,8 +6,8 @@ import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";
 import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../../internal/pulumi/veto.ts";
+import { recordedUnderAlias } from "../../internal/state/aliases.ts";
 import { type RecordedOutputs, recordedChild } from "../../internal/state/fromSdk.ts";
-import { recordedUnderAlias } from "../../internal/state/plainAliases.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
 import { type NetworkSettings, spelledOutDefaults } from "./defaults.ts";
 

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { hostId, hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
+import { hostId, hostOf, parseNodeId } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import type { CaptureTarget } from "../../network/capture/taps.ts";

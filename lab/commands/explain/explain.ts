@@ -1,5 +1,5 @@
 import { distance } from "fastest-levenshtein";
-import { hostId, hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
+import { hostId, hostOf, parseNodeId } from "../../../components/internal/index.ts";
 import { NODE_KINDS } from "../../../stacks/topology/parts.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";

@@ -1,4 +1,4 @@
-import { distinctFindings, type Finding } from "../../../components/internal/util/finding.ts";
+import { distinctFindings, type Finding } from "../../../components/internal/index.ts";
 import { table } from "../terminal/table.ts";
 
 export interface Explanation {

@@ -1,6 +1,9 @@
-import { COMPOSE_SERVICE } from "../../../components/internal/util/dockerNames.ts";
-import { skipped } from "../../../components/internal/util/finding.ts";
-import { hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
+import {
+  COMPOSE_SERVICE,
+  hostOf,
+  parseNodeId,
+  skipped,
+} from "../../../components/internal/index.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { bypassingRules } from "../../network/diagnosis/causes/rules.ts";
 import { diagnoseContainerName, reachObject } from "../../network/diagnosis/questions.ts";

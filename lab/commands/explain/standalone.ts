@@ -1,8 +1,13 @@
 import { isIPv4 } from "node:net";
 import { Command } from "commander";
-import { skipped, withHostInFixes } from "../../../components/internal/util/finding.ts";
-import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
-import { type Shell, sh } from "../../../components/internal/util/shell.ts";
+import {
+  hostId,
+  nodeId,
+  type Shell,
+  sh,
+  skipped,
+  withHostInFixes,
+} from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";

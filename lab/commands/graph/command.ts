@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { extname } from "node:path";
 import { Command, Option } from "commander";
-import { printable } from "../../../components/internal/util/printable.ts";
+import { printable } from "../../../components/internal/index.ts";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";

@@ -1,4 +1,4 @@
-import { quoteIfNeeded } from "../../../components/internal/util/quote.ts";
+import { quoteIfNeeded } from "../../../components/internal/index.ts";
 import type { Model, State } from "../../teach/picture/model.ts";
 
 /**

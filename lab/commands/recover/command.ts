@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import { planFor, type RepairPlan } from "../../operate/repair/plan.ts";
 import { requireSettings } from "../../operate/state/environments.ts";
 import { askToProceed } from "../terminal/confirm.ts";

@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { needsChoice } from "../../hosts/etcd/room.ts";
 import { forbidsSwarmRecreation, swarmLossSteps } from "../../operate/repair/managers.ts";

@@ -1,7 +1,5 @@
 import { Command, Option } from "commander";
-import { errorTail } from "../../../components/internal/util/run.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
-import { isProgrammingError } from "../../../components/internal/util/userError.ts";
+import { errorTail, isProgrammingError, sh } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { planRecovery, type RecoveryPlan, type RecoveryRequest } from "../../recovery/plan.ts";
 import { answerTo, askToProceed, isAtTerminal } from "../terminal/confirm.ts";

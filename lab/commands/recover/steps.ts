@@ -1,4 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 
 export function listed(bullet: string, { what, caution, fix }: Finding): string {
   const lines = [what];

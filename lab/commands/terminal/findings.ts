@@ -1,5 +1,4 @@
-import type { Finding, Level } from "../../../components/internal/util/finding.ts";
-import { counted } from "../../../components/internal/util/lists.ts";
+import { counted, type Finding, type Level } from "../../../components/internal/index.ts";
 import { table } from "./table.ts";
 
 const ORDER: readonly Level[] = ["problem", "warning", "skipped", "ok"];

@@ -1,4 +1,4 @@
-import { COMPOSE_SERVICE } from "../../../components/internal/util/dockerNames.ts";
+import { COMPOSE_SERVICE } from "../../../components/internal/index.ts";
 import { statusOf } from "../../hosts/containers.ts";
 import type { InspectedHost } from "../../verify/inspect/look.ts";
 import { table } from "./table.ts";

@@ -1,5 +1,5 @@
 import { XMLBuilder } from "fast-xml-parser";
-import { printable } from "../../../components/internal/util/printable.ts";
+import { printable } from "../../../components/internal/index.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
 
 /** Formats results as JUnit XML: one suite per lab, one case per check, times in seconds. */

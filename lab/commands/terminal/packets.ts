@@ -1,4 +1,4 @@
-import { PORTS } from "../../../components/internal/util/ports.ts";
+import { PORTS } from "../../../components/internal/index.ts";
 import type { Packet, PacketEndpoint } from "../../network/capture/decode.ts";
 import type { Journey } from "../../network/capture/journeys.ts";
 import { table } from "./table.ts";

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { type ExplainError, runMain } from "../../../components/internal/util/runMain.ts";
+import { type ExplainError, runMain } from "../../../components/internal/index.ts";
 
 /**
  * The exit code of a command that could not run. Exit code 1 means that a command found a fault.

@@ -1,5 +1,5 @@
 import { createLogUpdate } from "log-update";
-import { printable } from "../../../components/internal/util/printable.ts";
+import { printable } from "../../../components/internal/index.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { elapsed } from "../../../toolchain/step.ts";
 import {

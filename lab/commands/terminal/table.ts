@@ -1,5 +1,5 @@
 import stringWidth from "fast-string-width";
-import { printable } from "../../../components/internal/util/printable.ts";
+import { printable } from "../../../components/internal/index.ts";
 
 /**
  * Formats rows as a text table in which each column is as wide as its widest cell. All lines of a

@@ -1,4 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 
 /** Writes to standard error, so that results in JSON, TAP or JUnit stay valid. */
 export function printWarnings(findings: readonly Finding[]): void {

@@ -1,5 +1,5 @@
 import pMap from "p-map";
-import { hostId, hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
+import { hostId, hostOf, parseNodeId } from "../../../components/internal/index.ts";
 import type { Source } from "../../../stacks/checks/fields.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";

@@ -1,6 +1,5 @@
 import { createLogUpdate } from "log-update";
-import { printable } from "../../../components/internal/util/printable.ts";
-import { UserError } from "../../../components/internal/util/userError.ts";
+import { printable, UserError } from "../../../components/internal/index.ts";
 import {
   type CheckResult,
   type Environment,

@@ -1,5 +1,4 @@
-import { shellScript } from "../../../components/internal/shell/facts.ts";
-import { type Shell, sh } from "../../../components/internal/util/shell.ts";
+import { type Shell, sh, shellScript } from "../../../components/internal/index.ts";
 import type { Container } from "../containers.ts";
 import { ProbeError } from "../probeError.ts";
 import type { HostSession } from "../session.ts";

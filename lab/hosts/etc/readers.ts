@@ -1,4 +1,4 @@
-import { type Shell, sh } from "../../../components/internal/util/shell.ts";
+import { type Shell, sh } from "../../../components/internal/index.ts";
 import type { Container } from "../containers.ts";
 import { factsOn } from "../facts.ts";
 import type { HostSession } from "../session.ts";

@@ -1,8 +1,10 @@
-import { certificatesIn } from "../../../components/etcd/certificates/certificateText.ts";
-import { CLOCK_FIX } from "../../../components/etcd/certificates/clocks.ts";
-import { dayOf, judgeExpiry } from "../../../components/etcd/certificates/expiry.ts";
-import type { FactScript, Facts } from "../../../components/internal/shell/facts.ts";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { CLOCK_FIX, certificatesIn, dayOf, judgeExpiry } from "../../../components/etcd/index.ts";
+import {
+  type FactScript,
+  type Facts,
+  type Finding,
+  problem,
+} from "../../../components/internal/index.ts";
 import { factsOn } from "../facts.ts";
 import type { HostSession } from "../session.ts";
 

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import * as z from "zod";
-import { counted } from "../../../components/internal/util/lists.ts";
+import { counted } from "../../../components/internal/index.ts";
 import { parseJsonOrUndefined } from "../readJson.ts";
 
 /**

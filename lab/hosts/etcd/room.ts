@@ -1,6 +1,11 @@
-import { type Facts, readFacts } from "../../../components/internal/shell/facts.ts";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { type Shell, sh } from "../../../components/internal/util/shell.ts";
+import {
+  type Facts,
+  type Finding,
+  problem,
+  readFacts,
+  type Shell,
+  sh,
+} from "../../../components/internal/index.ts";
 import { remountAdvice } from "../remount.ts";
 import type { HostSession } from "../session.ts";
 import { etcdScriptText } from "./script.ts";

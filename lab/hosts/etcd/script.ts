@@ -1,7 +1,11 @@
-import { type Facts, readFacts } from "../../../components/internal/shell/facts.ts";
-import { scriptOf } from "../../../components/internal/shell/hostShell.ts";
-import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import {
+  assignments,
+  errorTail,
+  type Facts,
+  readFacts,
+  readScript,
+  scriptOf,
+} from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../errors.ts";
 import { askOverSsh } from "../overSsh.ts";

@@ -1,6 +1,11 @@
-import { isDockerRule } from "../../../components/host/firewall/foreignRules.ts";
-import type { Firewall, Rule } from "../../../components/host/firewall/rules.ts";
-import { mayHold, type RulePath, rulePathsIn } from "../../../components/host/firewall/ways.ts";
+import {
+  type Firewall,
+  isDockerRule,
+  mayHold,
+  type Rule,
+  type RulePath,
+  rulePathsIn,
+} from "../../../components/host/index.ts";
 import { type EngineSettings, settingOf } from "../engineSettings.ts";
 import type { Network } from "../networks.ts";
 

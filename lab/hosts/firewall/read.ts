@@ -1,6 +1,5 @@
-import { FIREWALL_FACTS, readFirewall } from "../../../components/host/firewall/read.ts";
-import type { Firewall } from "../../../components/host/firewall/rules.ts";
-import { readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import { FIREWALL_FACTS, type Firewall, readFirewall } from "../../../components/host/index.ts";
+import { readFacts, shellScript } from "../../../components/internal/index.ts";
 import { factsOn } from "../facts.ts";
 import type { Netns } from "../netns.ts";
 import { ProbeError } from "../probeError.ts";

@@ -1,4 +1,4 @@
-import { PORTS } from "../../../components/internal/util/ports.ts";
+import { PORTS } from "../../../components/internal/index.ts";
 
 /** A packet's source or destination: an IPv4 address, plus the port for TCP and UDP. */
 export interface PacketEndpoint {

@@ -1,6 +1,10 @@
-import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
-import { hostId, hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
-import { PORTS } from "../../../components/internal/util/ports.ts";
+import {
+  hostId,
+  hostOf,
+  PORTS,
+  parseNodeId,
+  withoutPrefix,
+} from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
 import {

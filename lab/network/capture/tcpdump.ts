@@ -1,8 +1,6 @@
 import { once } from "node:events";
 import { setTimeout } from "node:timers/promises";
-import { LOCAL_SHELL, openShell } from "../../../components/internal/shell/hostShell.ts";
-import { readScript } from "../../../components/internal/shell/scriptText.ts";
-import { quote } from "../../../components/internal/util/quote.ts";
+import { LOCAL_SHELL, openShell, quote, readScript } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { SshRoute } from "../inventory.ts";
 import { type Frame, framesIn } from "./pcap.ts";

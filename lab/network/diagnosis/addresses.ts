@@ -1,11 +1,6 @@
 import { isIPv4 } from "node:net";
 import pMap from "p-map";
-import {
-  type Finding,
-  problem,
-  withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, problem, sh, withHostInFixes } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { pausedFaults } from "../faults/containerState.ts";

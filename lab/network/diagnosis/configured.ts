@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";

@@ -1,4 +1,4 @@
-import type { Firewall } from "../../../components/host/firewall/rules.ts";
+import type { Firewall } from "../../../components/host/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { currentFirewallIn } from "../../hosts/firewall/read.ts";
 import type { Netns } from "../../hosts/netns.ts";

@@ -2,14 +2,11 @@ import { isIPv4 } from "node:net";
 import {
   allowTrafficCaveat,
   allowTrafficCommand,
-} from "../../../components/host/firewall/admit.ts";
-import {
+  type Chain,
   type ChainOwner,
   moveToDockerZoneCommand,
-} from "../../../components/host/firewall/managers.ts";
-import type { Chain } from "../../../components/host/firewall/rules.ts";
-import type { Advice } from "../../../components/internal/util/finding.ts";
-import { type Shell, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/host/index.ts";
+import { type Advice, type Shell, sh } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";
 import type { FirewallTraversal } from "../trace/firewall.ts";

@@ -1,6 +1,5 @@
 import { isIPv6 } from "node:net";
-import { problem } from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { problem, sh } from "../../../components/internal/index.ts";
 import { type Netns, readIn } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";

@@ -1,6 +1,4 @@
-import type { Advice } from "../../../components/internal/util/finding.ts";
-import { type Shell, sh } from "../../../components/internal/util/shell.ts";
-import { UNTIL_BOOT } from "../../../components/internal/util/untilBoot.ts";
+import { type Advice, type Shell, sh, UNTIL_BOOT } from "../../../components/internal/index.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";
 
 // A command that changes a network namespace is forgotten with the namespace, and the connection

@@ -1,6 +1,5 @@
 import { isIPv4 } from "node:net";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, problem, sh } from "../../../components/internal/index.ts";
 import { changeMount } from "../../hosts/etc/read.ts";
 import { addressesInHosts, EMBEDDED_DNS, type Resolver, resolverOf } from "../../hosts/resolver.ts";
 import { hostOfContainer } from "../trace/containers.ts";

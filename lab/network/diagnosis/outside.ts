@@ -1,6 +1,5 @@
 import { isIPv4 } from "node:net";
-import { problem, withHostInFixes } from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { problem, sh, withHostInFixes } from "../../../components/internal/index.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { LabError } from "../../hosts/errors.ts";
 import type { Netns } from "../../hosts/netns.ts";

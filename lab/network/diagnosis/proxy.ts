@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { isAddress, isInside, networkOf } from "../../../components/internal/util/cidr.ts";
+import { isAddress, isInside, networkOf } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { readJson } from "../../hosts/readJson.ts";
 import type { HostSession } from "../../hosts/session.ts";

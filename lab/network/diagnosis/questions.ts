@@ -1,7 +1,5 @@
 import { isIP } from "node:net";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { nodeId } from "../../../components/internal/util/nodeId.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, nodeId, problem, sh } from "../../../components/internal/index.ts";
 import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { stoppedFaults } from "../faults/containerState.ts";

@@ -1,4 +1,4 @@
-import { distinctFindings, type Finding } from "../../../components/internal/util/finding.ts";
+import { distinctFindings, type Finding } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import { isMisrouted } from "../trace/ends.ts";

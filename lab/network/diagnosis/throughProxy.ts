@@ -1,8 +1,13 @@
 import { isIP } from "node:net";
-import { isAddress, isInside } from "../../../components/internal/util/cidr.ts";
-import { type Finding, problem, withRemark } from "../../../components/internal/util/finding.ts";
-import { PRIVATE } from "../../../components/internal/util/ranges.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import {
+  type Finding,
+  isAddress,
+  isInside,
+  PRIVATE,
+  problem,
+  sh,
+  withRemark,
+} from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";

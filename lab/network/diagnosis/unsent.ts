@@ -1,9 +1,9 @@
-import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
 import {
   type Finding,
   markAsDeliberate,
   problem,
-} from "../../../components/internal/util/finding.ts";
+  withoutPrefix,
+} from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import { firewallTraversalsOf, obstaclesIn } from "../trace/firewall.ts";

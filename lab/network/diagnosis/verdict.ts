@@ -1,8 +1,4 @@
-import {
-  type Finding,
-  problem,
-  withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
+import { type Finding, problem, withHostInFixes } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";

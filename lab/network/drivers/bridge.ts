@@ -1,6 +1,10 @@
-import { hostAddress } from "../../../components/internal/util/cidr.ts";
-import { type Advice, type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import {
+  type Advice,
+  type Finding,
+  hostAddress,
+  problem,
+  sh,
+} from "../../../components/internal/index.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";
 import { engineRestartAdvice, engineSettingsOf } from "../../hosts/engineSettings.ts";
 import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";

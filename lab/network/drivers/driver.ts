@@ -1,4 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import type { Network } from "../../hosts/networks.ts";

@@ -1,9 +1,10 @@
 import {
   driverWithArticle,
+  type Finding,
   type PARENT_DRIVERS,
-} from "../../../components/internal/util/dockerNames.ts";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+  problem,
+  sh,
+} from "../../../components/internal/index.ts";
 import { formatInterface, type Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";

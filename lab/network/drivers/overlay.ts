@@ -1,7 +1,5 @@
-import { portsInWords } from "../../../components/host/path/hostPorts.ts";
-import { problem } from "../../../components/internal/util/finding.ts";
-import { PORTS } from "../../../components/internal/util/ports.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { portsInWords } from "../../../components/host/index.ts";
+import { PORTS, problem, sh } from "../../../components/internal/index.ts";
 import { storeKeys } from "../../hosts/etcd.ts";
 import { interfacesOf } from "../../hosts/interfaces.ts";
 import { observe } from "../../hosts/observe.ts";

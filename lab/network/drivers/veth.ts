@@ -1,4 +1,4 @@
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { type Finding, problem } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

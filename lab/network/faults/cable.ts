@@ -1,10 +1,12 @@
-import { isInside } from "../../../components/internal/util/cidr.ts";
 import {
+  chainedWithAnd,
   distinctFindings,
   type Finding,
+  isInside,
   problem,
-} from "../../../components/internal/util/finding.ts";
-import { chainedWithAnd, type Shell, sh } from "../../../components/internal/util/shell.ts";
+  type Shell,
+  sh,
+} from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";

@@ -1,9 +1,4 @@
-import {
-  type Finding,
-  problem,
-  withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, problem, sh, withHostInFixes } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { startAdvice, swarmAttachmentFaults } from "./swarmAttachment.ts";

@@ -1,5 +1,4 @@
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { type Shell, sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, problem, type Shell, sh } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { commandIn, type Netns } from "../../hosts/netns.ts";

@@ -1,5 +1,4 @@
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, problem, sh } from "../../../components/internal/index.ts";
 import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 

@@ -3,10 +3,13 @@ import {
   type Finding,
   markAsDeliberate,
   markAsGuess,
+  markAsPlaced,
   problem,
+  runOn,
+  type Shell,
+  sh,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { markAsPlaced, runOn, type Shell, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

@@ -1,5 +1,10 @@
-import { isInside, networkOf, withoutPrefix } from "../../../components/internal/util/cidr.ts";
-import { hostOf, parseNodeId } from "../../../components/internal/util/nodeId.ts";
+import {
+  hostOf,
+  isInside,
+  networkOf,
+  parseNodeId,
+  withoutPrefix,
+} from "../../../components/internal/index.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";

@@ -1,8 +1,13 @@
-import { DOCKER_ZONE, ownerOfDrop } from "../../../components/host/firewall/managers.ts";
-import { reachableRulesIn } from "../../../components/host/firewall/reach.ts";
-import type { Chain, Firewall, Rule } from "../../../components/host/firewall/rules.ts";
-import type { PacketProperties } from "../../../components/host/firewall/ways.ts";
-import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import {
+  type Chain,
+  DOCKER_ZONE,
+  type Firewall,
+  ownerOfDrop,
+  type PacketProperties,
+  type Rule,
+  reachableRulesIn,
+} from "../../../components/host/index.ts";
+import { withoutPrefix } from "../../../components/internal/index.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { packetsOf } from "./nat.ts";

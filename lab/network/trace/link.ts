@@ -1,4 +1,4 @@
-import { PORTS } from "../../../components/internal/util/ports.ts";
+import { PORTS } from "../../../components/internal/index.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";

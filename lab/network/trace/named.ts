@@ -1,5 +1,9 @@
-import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../../components/internal/util/dockerNames.ts";
-import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
+import {
+  COMPOSE_PROJECT,
+  COMPOSE_SERVICE,
+  hostId,
+  nodeId,
+} from "../../../components/internal/index.ts";
 import { type Container, SERVICE_LABEL } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";

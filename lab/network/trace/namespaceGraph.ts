@@ -1,5 +1,5 @@
 import pMap from "p-map";
-import { nodeId } from "../../../components/internal/util/nodeId.ts";
+import { nodeId } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { type Interface, interfacesOf, vethPeerNamespaces } from "../../hosts/interfaces.ts";
 import {

@@ -1,6 +1,9 @@
-import { reachableRulesIn } from "../../../components/host/firewall/reach.ts";
-import type { Firewall, Rule } from "../../../components/host/firewall/rules.ts";
-import type { PacketProperties } from "../../../components/host/firewall/ways.ts";
+import {
+  type Firewall,
+  type PacketProperties,
+  type Rule,
+  reachableRulesIn,
+} from "../../../components/host/index.ts";
 import type { Flow } from "./path.ts";
 
 export const packetsOf = ({ protocol, source, destination, port }: Flow): PacketProperties => ({

@@ -1,4 +1,4 @@
-import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
+import { hostId, nodeId } from "../../../components/internal/index.ts";
 import type { NamespaceGraph } from "./namespaceGraph.ts";
 import type { Hop } from "./path.ts";
 

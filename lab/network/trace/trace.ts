@@ -1,4 +1,4 @@
-import { isInside, networkOf, withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import { isInside, networkOf, withoutPrefix } from "../../../components/internal/index.ts";
 import { type Container, publishedPorts } from "../../hosts/containers.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Netns } from "../../hosts/netns.ts";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { Facts } from "../../../components/internal/shell/facts.ts";
+import type { Facts } from "../../../components/internal/index.ts";
 import { elapsed } from "../../../toolchain/step.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { copyProblem, digestOf, formatKeyCounts } from "../../hosts/etcd/keys.ts";

@@ -1,5 +1,4 @@
-import type { Facts } from "../../../components/internal/shell/facts.ts";
-import { counted } from "../../../components/internal/util/lists.ts";
+import { counted, type Facts } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { keysWithOtherValueOrIndex, readableKey, readKeys } from "../../hosts/etcd/keys.ts";
 import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";

@@ -1,6 +1,9 @@
-import { type StoredResource, stepNameOf } from "../../../components/internal/state/resource.ts";
-import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
-import { counted } from "../../../components/internal/util/lists.ts";
+import {
+  counted,
+  type StoredResource,
+  scriptRunOf,
+  stepNameOf,
+} from "../../../components/internal/index.ts";
 import {
   digestOf,
   type EtcdKey,

@@ -1,20 +1,22 @@
 import { createHash } from "node:crypto";
 import {
-  LoginShellError,
-  ScriptError,
-  textOf,
-} from "../../../components/internal/shell/hostShell.ts";
-import { jumpCommand } from "../../../components/internal/shell/sshOptions.ts";
-import {
+  agentKeys,
+  agentProblem,
+  counted,
+  errorTail,
+  type Finding,
+  jumpCommand,
   LOGIN_SHELL_FIX,
+  LoginShellError,
   loginArguments,
+  problem,
+  quoteIfNeeded,
+  run,
+  ScriptError,
   sudoRefusal,
-} from "../../../components/internal/ssh/advice.ts";
-import { agentKeys, agentProblem } from "../../../components/internal/ssh/agent.ts";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { counted } from "../../../components/internal/util/lists.ts";
-import { quoteIfNeeded } from "../../../components/internal/util/quote.ts";
-import { errorTail, run, TimeoutError } from "../../../components/internal/util/run.ts";
+  TimeoutError,
+  textOf,
+} from "../../../components/internal/index.ts";
 import type { HostAccess, JumpAccess } from "../../../stacks/settings/access.ts";
 import { keyFileProblem } from "../../../stacks/settings/keyFile.ts";
 import type { LoginStep } from "../../../stacks/settings/loginAdvice.ts";

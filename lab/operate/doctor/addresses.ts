@@ -1,13 +1,19 @@
 import {
   type FactScript,
   type Facts,
+  type Finding,
+  type Identity,
+  ok,
+  operands,
+  overlap,
+  ownerOf,
+  problem,
   readFacts,
+  type Shell,
+  sh,
   shellScript,
-} from "../../../components/internal/shell/facts.ts";
-import { overlap } from "../../../components/internal/util/cidr.ts";
-import { type Finding, ok, problem, skipped } from "../../../components/internal/util/finding.ts";
-import { type Identity, ownerOf } from "../../../components/internal/util/identity.ts";
-import { operands, type Shell, sh } from "../../../components/internal/util/shell.ts";
+  skipped,
+} from "../../../components/internal/index.ts";
 import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
 import { publishAddressOn } from "../../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../../stacks/settings/reservations.ts";

@@ -1,17 +1,20 @@
-import type { PlannedSite } from "../../../components/compose/plan/types.ts";
-import { onSite, reviewPlan } from "../../../components/compose/review/review.ts";
-import { surveySite } from "../../../components/compose/review/survey.ts";
-import type { Survey } from "../../../components/compose/review/types.ts";
-import { LOCAL_SHELL } from "../../../components/internal/shell/hostShell.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import {
+  onSite,
+  type PlannedSite,
+  reviewPlan,
+  type Survey,
+  surveySite,
+} from "../../../components/compose/index.ts";
+import {
+  causeOf,
   type Finding,
+  LOCAL_SHELL,
+  ownerOf,
   problem,
+  type StoredResource,
   skipped,
   warning,
-} from "../../../components/internal/util/finding.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
-import { causeOf } from "../../../components/internal/util/userError.ts";
+} from "../../../components/internal/index.ts";
 import { applicationHistory } from "../../../stacks/settings/application.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
@@ -25,7 +28,7 @@ export async function inspectApplication(
 ): Promise<Finding[]> {
   if (!plan) return [];
   // The class loads Pulumi's SDK, which would slow down the doctor of every other environment.
-  const { Engine } = await import("../../../components/host/engine/engine.ts");
+  const { Engine } = await import("../../../components/forLabs.ts");
   const history = applicationHistory(state);
   const surveys = new Map<PlannedSite, Survey>();
   const unchecked: Finding[] = [];

@@ -1,25 +1,32 @@
-import { evenSizeWarning } from "../../../components/etcd/args/settings.ts";
 import {
   CLOCK_FIX,
   clockOffset,
   describeClockOffset,
+  evenSizeWarning,
   rejectsNewCertificates,
-} from "../../../components/etcd/certificates/clocks.ts";
-import { guardDrops } from "../../../components/host/firewall/guard.ts";
-import { managerOf } from "../../../components/host/firewall/managers.ts";
-import { readFirewall } from "../../../components/host/firewall/read.ts";
-import { answersAbout, PEERS_SCRIPT } from "../../../components/host/path/answers.ts";
-import { type NeededPort, silentPortFinding } from "../../../components/host/path/findings.ts";
-import { HOST_PORTS, isClusterLab } from "../../../components/host/path/hostPorts.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+} from "../../../components/etcd/index.ts";
 import {
+  answersAbout,
+  guardDrops,
+  HOST_PORTS,
+  isClusterLab,
+  managerOf,
+  type NeededPort,
+  PEERS_SCRIPT,
+  readFirewall,
+  silentPortFinding,
+} from "../../../components/host/index.ts";
+import {
+  type Facts,
   type Finding,
   ok,
   problem,
+  readFacts,
+  shellScript,
   skipped,
+  UNTIL_BOOT,
   warning,
-} from "../../../components/internal/util/finding.ts";
-import { UNTIL_BOOT } from "../../../components/internal/util/untilBoot.ts";
+} from "../../../components/internal/index.ts";
 import { clusterSettings, hasEtcdTls } from "../../../stacks/settings/etcdCluster.ts";
 import { overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

@@ -1,6 +1,5 @@
-import type { NeededPort } from "../../../components/host/path/findings.ts";
-import { type PathEnd, testPort } from "../../../components/host/path/testPath.ts";
-import { type Finding, ok, skipped } from "../../../components/internal/util/finding.ts";
+import { type NeededPort, type PathEnd, testPort } from "../../../components/host/index.ts";
+import { type Finding, ok, skipped } from "../../../components/internal/index.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { findingsOn } from "./finding.ts";
 import type { PlannedHost } from "./host.ts";

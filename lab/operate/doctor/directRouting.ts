@@ -1,8 +1,16 @@
-import { isDockerRule } from "../../../components/host/firewall/foreignRules.ts";
-import { readFirewall } from "../../../components/host/firewall/read.ts";
-import type { Firewall, Rule } from "../../../components/host/firewall/rules.ts";
-import type { Facts } from "../../../components/internal/shell/facts.ts";
-import { type Finding, ok, skipped, warning } from "../../../components/internal/util/finding.ts";
+import {
+  type Firewall,
+  isDockerRule,
+  type Rule,
+  readFirewall,
+} from "../../../components/host/index.ts";
+import {
+  type Facts,
+  type Finding,
+  ok,
+  skipped,
+  warning,
+} from "../../../components/internal/index.ts";
 import { describedLab } from "../../../stacks/labs/index.ts";
 import { labsOn, publishAddressOn } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

@@ -1,14 +1,17 @@
-import { FIREWALL_FACTS } from "../../../components/host/firewall/read.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import { FIREWALL_FACTS } from "../../../components/host/index.ts";
 import {
+  errorTail,
+  type Facts,
   type Finding,
   ok,
+  ownerOf,
   problem,
+  readFacts,
+  run,
+  shellScript,
   skipped,
   warning,
-} from "../../../components/internal/util/finding.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
+} from "../../../components/internal/index.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseHosts, settingPaths } from "../../../stacks/settings/config.ts";

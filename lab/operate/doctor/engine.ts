@@ -1,12 +1,14 @@
-import type { Facts } from "../../../components/internal/shell/facts.ts";
 import {
+  chainedWithAnd,
+  type Facts,
   type Finding,
   ok,
   problem,
+  type Shell,
+  sh,
   skipped,
   warning,
-} from "../../../components/internal/util/finding.ts";
-import { chainedWithAnd, type Shell, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/internal/index.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { engineRefusal } from "../../../toolchain/engineRefusal.ts";
 import { pulumiHome } from "../../../toolchain/plugins.ts";

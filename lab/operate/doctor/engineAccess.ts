@@ -1,18 +1,18 @@
 import {
+  chainedWithAnd,
+  errorTail,
   type FactScript,
   type Facts,
-  readFacts,
-  shellScript,
-} from "../../../components/internal/shell/facts.ts";
-import {
   type Finding,
   ok,
   problem,
+  readFacts,
+  type Shell,
+  sh,
+  shellScript,
   skipped,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
-import { chainedWithAnd, type Shell, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { hostEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";

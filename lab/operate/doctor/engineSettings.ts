@@ -1,6 +1,4 @@
-import type { Facts } from "../../../components/internal/shell/facts.ts";
-import type { EngineSetting } from "../../../components/internal/util/dockerNames.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { EngineSetting, Facts, Finding } from "../../../components/internal/index.ts";
 import { builtImage } from "../../../stacks/environment/images.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

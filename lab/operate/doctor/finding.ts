@@ -1,4 +1,4 @@
-import { type Finding, ok } from "../../../components/internal/util/finding.ts";
+import { type Finding, ok } from "../../../components/internal/index.ts";
 
 export const WORKSTATION_LABEL = "this host";
 

@@ -1,22 +1,24 @@
 import {
   ASK_EXPLAIN,
+  type Backend,
   dropPolicyFindings,
+  type Firewall,
   foreignRulesWithEffect,
+  hasGuard,
   isDockerRule,
-} from "../../../components/host/firewall/foreignRules.ts";
-import { hasGuard } from "../../../components/host/firewall/guard.ts";
-import { readFirewall } from "../../../components/host/firewall/read.ts";
-import type { Backend, Firewall } from "../../../components/host/firewall/rules.ts";
-import { type PacketProperties, rulePathsIn } from "../../../components/host/firewall/ways.ts";
-import type { Facts } from "../../../components/internal/shell/facts.ts";
+  type PacketProperties,
+  readFirewall,
+  rulePathsIn,
+} from "../../../components/host/index.ts";
 import {
   distinctFindings,
+  type Facts,
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/internal/util/finding.ts";
+} from "../../../components/internal/index.ts";
 import { engineInfo, nonDockerEngineName } from "../../hosts/engineInfo.ts";
 import {
   type EngineSettings,

@@ -1,23 +1,24 @@
-import { DEFAULT_VERSION, sourceVariables } from "../../../components/etcd/args/settings.ts";
-import { peerVariables } from "../../../components/host/docker/peers.ts";
-import { engineVariables } from "../../../components/host/docker/source.ts";
-import { FIREWALL_FACTS } from "../../../components/host/firewall/read.ts";
-import { type ClusterLab, isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import { DEFAULT_VERSION, sourceVariables } from "../../../components/etcd/index.ts";
+import {
+  type ClusterLab,
+  engineVariables,
+  FIREWALL_FACTS,
+  isClusterLab,
+  peerVariables,
+} from "../../../components/host/index.ts";
 import {
   type FactScript,
   type Facts,
-  readFacts,
-  shellScript,
-} from "../../../components/internal/shell/facts.ts";
-import {
   type Finding,
   ok,
+  ownerOf,
+  PORTS,
   problem,
+  readFacts,
+  shellScript,
   skipped,
   warning,
-} from "../../../components/internal/util/finding.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
-import { PORTS } from "../../../components/internal/util/ports.ts";
+} from "../../../components/internal/index.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";

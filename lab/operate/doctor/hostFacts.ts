@@ -1,4 +1,4 @@
-import type { FactScript } from "../../../components/internal/shell/facts.ts";
+import type { FactScript } from "../../../components/internal/index.ts";
 import type { HostRequirements } from "../../../stacks/labs/describe.ts";
 import { describedLab, LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { FACTS_SCRIPT } from "../../hosts/facts.ts";

@@ -1,5 +1,4 @@
-import type { FactScript, Facts } from "../../../components/internal/shell/facts.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { type FactScript, type Facts, ownerOf } from "../../../components/internal/index.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 
 /** Returns a script that reports whether the next `up` will install or repair a host's engine. */

@@ -1,4 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import { hostLoginAdvice, jumpLoginAdvice } from "../../../stacks/settings/loginAdvice.ts";
 import type { HostSettings } from "../../../stacks/values/fields.ts";
 import type { LoginFailure, SshRefusal } from "./access.ts";

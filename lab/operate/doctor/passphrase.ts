@@ -1,6 +1,6 @@
 import { createDecipheriv, pbkdf2 } from "node:crypto";
 import { promisify } from "node:util";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { type Finding, problem } from "../../../components/internal/index.ts";
 import { readUserFile } from "../../../stacks/settings/userFile.ts";
 import { PASSPHRASE } from "../../../toolchain/environment.ts";
 

@@ -1,5 +1,9 @@
-import { type Finding, ok, warning } from "../../../components/internal/util/finding.ts";
-import { nonEmptyOrUndefined } from "../../../components/internal/util/lists.ts";
+import {
+  type Finding,
+  nonEmptyOrUndefined,
+  ok,
+  warning,
+} from "../../../components/internal/index.ts";
 import { hostsOf, isLabOnGoneHost } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { WORKSTATION_LABEL } from "./finding.ts";

@@ -1,10 +1,12 @@
-import { readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
 import {
+  type Finding,
   isStepOf,
+  problem,
+  readFacts,
   type StoredResource,
+  shellScript,
   stepNameOf,
-} from "../../../components/internal/state/resource.ts";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+} from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { runOrDiagnoseSsh, type SshRefusal } from "./access.ts";
 

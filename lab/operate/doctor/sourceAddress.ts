@@ -1,7 +1,11 @@
-import { answersAbout } from "../../../components/host/path/answers.ts";
-import { sourceRouteFinding } from "../../../components/host/path/findings.ts";
-import type { Facts } from "../../../components/internal/shell/facts.ts";
-import { type Finding, ok, problem, skipped } from "../../../components/internal/util/finding.ts";
+import { answersAbout, sourceRouteFinding } from "../../../components/host/index.ts";
+import {
+  type Facts,
+  type Finding,
+  ok,
+  problem,
+  skipped,
+} from "../../../components/internal/index.ts";
 import type { PlannedHost } from "./host.ts";
 
 type Peer = Pick<PlannedHost, "name" | "address">;

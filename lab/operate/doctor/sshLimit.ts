@@ -1,16 +1,19 @@
 import {
+  FIREWALL_FACTS,
   isRateLimit,
   loginLimit,
   parseSshConnection,
-} from "../../../components/host/firewall/loginLimit.ts";
-import { FIREWALL_FACTS, readFirewall } from "../../../components/host/firewall/read.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+  readFirewall,
+} from "../../../components/host/index.ts";
 import {
+  errorTail,
+  type Facts,
   type Finding,
+  readFacts,
+  shellScript,
   skipped,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+} from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";

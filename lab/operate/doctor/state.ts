@@ -1,9 +1,15 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
-import { type Finding, ok, problem, warning } from "../../../components/internal/util/finding.ts";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
+import {
+  DEFAULT_ENGINE,
+  errorTail,
+  type Finding,
+  ok,
+  problem,
+  run,
+  type StoredResource,
+  warning,
+} from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { engineSettingProblem } from "../../../stacks/settings/engineSetting.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

@@ -1,5 +1,4 @@
-import { type Finding, warning } from "../../../components/internal/util/finding.ts";
-import { quoteIfNeeded } from "../../../components/internal/util/quote.ts";
+import { type Finding, quoteIfNeeded, warning } from "../../../components/internal/index.ts";
 import type { OwnHost } from "../../../stacks/settings/hosts.ts";
 
 /**

@@ -1,12 +1,12 @@
-import type { Facts } from "../../../components/internal/shell/facts.ts";
 import {
+  type Facts,
   type Finding,
   ok,
   problem,
   skipped,
+  UNTIL_BOOT,
   warning,
-} from "../../../components/internal/util/finding.ts";
-import { UNTIL_BOOT } from "../../../components/internal/util/untilBoot.ts";
+} from "../../../components/internal/index.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { RESTART_CAUTION } from "../../hosts/engineSettings.ts";
 import { judgeFreeSpace, LAB_REMOVAL_CAUTION } from "./finding.ts";

@@ -1,12 +1,13 @@
-import type { FactScript, Facts } from "../../../components/internal/shell/facts.ts";
 import {
+  type FactScript,
+  type Facts,
   type Finding,
   ok,
   problem,
   skipped,
   warning,
-} from "../../../components/internal/util/finding.ts";
-import { VM_DEFAULTS } from "../../../components/practice/vm/defaults.ts";
+} from "../../../components/internal/index.ts";
+import { VM_DEFAULTS } from "../../../components/practice/index.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";
 import { judgeFreeSpace } from "./finding.ts";

@@ -1,4 +1,4 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import type { StoredResource } from "../../../components/internal/index.ts";
 import type { LabName } from "../../../stacks/labs/index.ts";
 import { isCounterAcrossHosts } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";

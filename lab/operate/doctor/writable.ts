@@ -1,7 +1,6 @@
 import { accessSync, constants, existsSync, statfsSync } from "node:fs";
 import { dirname } from "node:path";
-import { type Finding, ok, problem } from "../../../components/internal/util/finding.ts";
-import { systemProblem } from "../../../components/internal/util/systemProblem.ts";
+import { type Finding, ok, problem, systemProblem } from "../../../components/internal/index.ts";
 
 /** The free disk space to require: a generous estimate for a Pulumi state and its backups. */
 const NEEDED_BYTES = 16 * 2 ** 20;

@@ -1,5 +1,5 @@
 import { join, relative } from "node:path";
-import type { Identity } from "../../../components/internal/util/identity.ts";
+import type { Identity } from "../../../components/internal/index.ts";
 import {
   hostInterfaces,
   namespaceNames,

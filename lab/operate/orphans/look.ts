@@ -1,11 +1,14 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
-import { type FactScript, shellScript } from "../../../components/internal/shell/facts.ts";
-import { readScript } from "../../../components/internal/shell/scriptText.ts";
-import { printable } from "../../../components/internal/util/printable.ts";
-import { quote } from "../../../components/internal/util/quote.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import {
+  errorTail,
+  type FactScript,
+  printable,
+  quote,
+  readScript,
+  shellScript,
+} from "../../../components/internal/index.ts";
 import { userKeyFile } from "../../../stacks/environment/unlabelled.ts";
 import { PROJECT, PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { SERVICE_LABEL } from "../../hosts/containers.ts";

@@ -1,4 +1,4 @@
-import { LAB_LABEL } from "../../../components/internal/util/identity.ts";
+import { LAB_LABEL } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { environmentOf, identityOf, type OwnerMarks } from "../../verify/declared/ours.ts";
 import { ORPHAN_KINDS, SWEPT_KINDS, type SweptKind } from "./kinds.ts";

@@ -1,7 +1,10 @@
-import { withVerbs } from "../../../components/host/script/verbs.ts";
-import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
-import { COMPOSE_PROJECT } from "../../../components/internal/util/dockerNames.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import { withVerbs } from "../../../components/host/index.ts";
+import {
+  assignments,
+  COMPOSE_PROJECT,
+  errorTail,
+  readScript,
+} from "../../../components/internal/index.ts";
 import { removeContainer } from "../../recovery/removeContainer.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import { ORPHAN_KINDS, type SweptKind } from "./kinds.ts";

@@ -1,7 +1,11 @@
 import * as z from "zod";
-import { hostNameOf, type StoredResource } from "../../../components/internal/state/resource.ts";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
-import { typesIn } from "../../../components/internal/util/urn.ts";
+import {
+  errorTail,
+  hostNameOf,
+  run,
+  type StoredResource,
+  typesIn,
+} from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { recordedOwner } from "../../../stacks/settings/renamed.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

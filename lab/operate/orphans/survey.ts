@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import { errorTail } from "../../../components/internal/index.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";

@@ -1,5 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
+import { type Finding, hostOf } from "../../../components/internal/index.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdStopped } from "../../hosts/etcd.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";

@@ -1,10 +1,10 @@
 import {
+  errorTail,
   type FactScript,
+  type Finding,
   readFacts,
   shellScript,
-} from "../../../components/internal/shell/facts.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+} from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";

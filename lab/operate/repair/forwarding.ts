@@ -1,5 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
+import { type Finding, hostOf } from "../../../components/internal/index.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { step } from "../../recovery/step.ts";

@@ -1,6 +1,9 @@
-import { nameOf, type StoredResource } from "../../../components/internal/state/resource.ts";
-import { DIGESTS_LABEL } from "../../../components/internal/util/digest.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import {
+  DIGESTS_LABEL,
+  type Finding,
+  nameOf,
+  type StoredResource,
+} from "../../../components/internal/index.ts";
 import { sortPendingScripts, withPendingScripts } from "../../recovery/pendingScripts.ts";
 import { exportState, importState } from "../../recovery/stack.ts";
 import { step } from "../../recovery/step.ts";

@@ -1,7 +1,9 @@
-import { isClusterLab } from "../../../components/host/path/hostPorts.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { LAB_LABEL } from "../../../components/internal/util/identity.ts";
+import { isClusterLab } from "../../../components/host/index.ts";
+import {
+  type Finding,
+  LAB_LABEL,
+  type StoredResource,
+} from "../../../components/internal/index.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { LabError } from "../../hosts/errors.ts";

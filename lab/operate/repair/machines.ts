@@ -1,9 +1,9 @@
 import {
+  type Finding,
   isStepOf,
   nameOf,
   type StoredResource,
-} from "../../../components/internal/state/resource.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
+} from "../../../components/internal/index.ts";
 import { type HostMachine, machineNames } from "../../hosts/machines.ts";
 import { stepFor, stepRepairedByUpdate } from "../../recovery/step.ts";
 import { machineTitle } from "../../verify/findings/machine.ts";

@@ -1,12 +1,14 @@
-import { failureTolerance } from "../../../components/etcd/args/settings.ts";
-import { type Facts, readFacts, shellScript } from "../../../components/internal/shell/facts.ts";
+import { failureTolerance } from "../../../components/etcd/index.ts";
 import {
+  errorTail,
+  type Facts,
+  type Finding,
   isStepOf,
+  readFacts,
   type StoredResource,
+  shellScript,
   stepNameOf,
-} from "../../../components/internal/state/resource.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+} from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { runOverSsh } from "../../hosts/overSsh.ts";
 import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";

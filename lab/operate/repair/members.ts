@@ -1,4 +1,4 @@
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { type Finding, problem } from "../../../components/internal/index.ts";
 import { etcdStorageProblems, needsChoice, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";

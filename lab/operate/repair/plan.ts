@@ -1,6 +1,5 @@
-import { isClusterLab } from "../../../components/host/path/hostPorts.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import { isClusterLab } from "../../../components/host/index.ts";
+import { errorTail, type Finding } from "../../../components/internal/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";

@@ -1,4 +1,4 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import type { StoredResource } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { machineNames } from "../../hosts/machines.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";

@@ -1,5 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { hostId } from "../../../components/internal/util/nodeId.ts";
+import { type Finding, hostId } from "../../../components/internal/index.ts";
 import type { TopologyNode } from "../../../stacks/topology/topology.ts";
 import {
   engineRestartAdvice,

@@ -1,5 +1,5 @@
-import { failureTolerance } from "../../../components/etcd/args/settings.ts";
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import { failureTolerance } from "../../../components/etcd/index.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
 import { step } from "../../recovery/step.ts";

@@ -1,7 +1,5 @@
-import { failureTolerance } from "../../../components/etcd/args/settings.ts";
-import { objectName } from "../../../components/internal/util/identity.ts";
-import { hostId, parseNodeId } from "../../../components/internal/util/nodeId.ts";
-import { poll } from "../../../components/internal/util/poll.ts";
+import { failureTolerance } from "../../../components/etcd/index.ts";
+import { hostId, objectName, parseNodeId, poll } from "../../../components/internal/index.ts";
 import {
   managersOf,
   nodesOfAny,

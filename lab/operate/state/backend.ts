@@ -1,6 +1,5 @@
 import * as z from "zod";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { errorTail, run, sh } from "../../../components/internal/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 

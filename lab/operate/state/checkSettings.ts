@@ -1,6 +1,5 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
+import { type Finding, problem, type StoredResource } from "../../../components/internal/index.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
 import { withPreset } from "../../../stacks/settings/presets.ts";

@@ -2,8 +2,7 @@
 // backend inside this checkout. Commands use the login's backend, unless only the checkout has a
 // stack of the given name. PULUMI_BACKEND_URL overrides the choice, and is always set if the user
 // is not logged in.
-import { errorTail, run, TimeoutError } from "../../../components/internal/util/run.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { errorTail, run, sh, TimeoutError } from "../../../components/internal/index.ts";
 import { loadShellEnvironment, PROJECT } from "../../../toolchain/environment.ts";
 import {
   backendFolder,

@@ -1,6 +1,5 @@
 import * as z from "zod";
-import { nameOf } from "../../../components/internal/state/resource.ts";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
+import { errorTail, nameOf, run } from "../../../components/internal/index.ts";
 import { parseJsonOrUndefined } from "../../hosts/readJson.ts";
 import { recordedResources } from "./stackExport.ts";
 

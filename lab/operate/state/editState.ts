@@ -1,7 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import type { ExportedState } from "../../../components/internal/state/fromExport.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import {
+  type ExportedState,
+  errorTail,
+  type StoredResource,
+} from "../../../components/internal/index.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { exportState, importState } from "../../recovery/stack.ts";

@@ -1,10 +1,16 @@
-import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
-import { isStepOf, type StoredResource } from "../../../components/internal/state/resource.ts";
-import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
-import { DEFAULT_ENGINE } from "../../../components/internal/util/dockerNames.ts";
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import {
+  assignments,
+  DEFAULT_ENGINE,
+  errorTail,
+  type Finding,
+  isStepOf,
+  problem,
+  readScript,
+  run,
+  type StoredResource,
+  scriptRunOf,
+  sh,
+} from "../../../components/internal/index.ts";
 import { renameProblem } from "../../../stacks/settings/renamed.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";

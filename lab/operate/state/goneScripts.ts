@@ -1,4 +1,4 @@
-import { nameOf, type StoredResource } from "../../../components/internal/state/resource.ts";
+import { nameOf, type StoredResource } from "../../../components/internal/index.ts";
 import { editState } from "./editState.ts";
 
 /**

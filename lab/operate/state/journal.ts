@@ -1,7 +1,7 @@
 import { linkSync, mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import * as z from "zod";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import { errorTail } from "../../../components/internal/index.ts";
 import { writeDurably } from "../../../toolchain/copies.ts";
 import { CHECKOUT_DATA_FOLDER } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";

@@ -1,7 +1,5 @@
-import { historyOf } from "../../../components/compose/plan/history.ts";
-import { PROJECT_TYPE } from "../../../components/compose/plan/resourceNames.ts";
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { typeIn } from "../../../components/internal/util/urn.ts";
+import { historyOf, PROJECT_TYPE } from "../../../components/compose/index.ts";
+import { type StoredResource, typeIn } from "../../../components/internal/index.ts";
 
 /** Returns the lines that name the data of Compose projects that a destroy keeps. */
 export function keptDataOf(state: readonly StoredResource[]): string[] {

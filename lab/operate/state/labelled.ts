@@ -1,5 +1,4 @@
-import { stackLabels } from "../../../components/internal/util/identity.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import { errorTail, stackLabels } from "../../../components/internal/index.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { lacksEngine } from "../../hosts/engineInfo.ts";
 import { LabError } from "../../hosts/errors.ts";

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { sh } from "../../../components/internal/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import {
   backendFolder,

@@ -1,4 +1,4 @@
-import { sh } from "../../../components/internal/util/shell.ts";
+import { sh } from "../../../components/internal/index.ts";
 import {
   backendFolder,
   CHECKOUT_BACKEND,

@@ -1,5 +1,4 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
+import { errorTail, run, type StoredResource } from "../../../components/internal/index.ts";
 import { ProbeImages } from "../../../stacks/checks/fields.ts";
 import { lastOutputs, probeImagesIn } from "../../../stacks/settings/lastOutputs.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

@@ -1,5 +1,4 @@
-import { errorTail, run } from "../../../components/internal/util/run.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { errorTail, run, sh } from "../../../components/internal/index.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { stream } from "../../../toolchain/run.ts";
 import { LabError } from "../../hosts/errors.ts";

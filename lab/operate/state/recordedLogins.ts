@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
-import { dialLimits } from "../../../components/host/access/dialLimits.ts";
-import { sshOptions } from "../../../components/internal/shell/sshOptions.ts";
+import { dialLimits } from "../../../components/host/index.ts";
 import {
+  asSecret,
   nameOf,
+  revealed,
   type StoredResource,
+  sshOptions,
   type Values,
-} from "../../../components/internal/state/resource.ts";
-import { asSecret, revealed } from "../../../components/internal/state/secrets.ts";
+} from "../../../components/internal/index.ts";
 import { accessToOwnHost, type OwnHost } from "../../../stacks/settings/hosts.ts";
 import { editState } from "./editState.ts";
 import { hostsOfSettings } from "./logins.ts";

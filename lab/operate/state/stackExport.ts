@@ -1,8 +1,12 @@
 import { readFileSync } from "node:fs";
 import * as z from "zod";
-import { ExportedState } from "../../../components/internal/state/fromExport.ts";
-import { nameOf, type StoredResource } from "../../../components/internal/state/resource.ts";
-import { errorTail, run } from "../../../components/internal/util/run.ts";
+import {
+  ExportedState,
+  errorTail,
+  nameOf,
+  run,
+  type StoredResource,
+} from "../../../components/internal/index.ts";
 import { HostAccess } from "../../../stacks/settings/access.ts";
 import { lastOutputs } from "../../../stacks/settings/lastOutputs.ts";
 import { backendFolder, stateFile } from "../../../toolchain/fileBackend.ts";

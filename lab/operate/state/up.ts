@@ -1,4 +1,4 @@
-import type { StoredResource } from "../../../components/internal/state/resource.ts";
+import type { StoredResource } from "../../../components/internal/index.ts";
 import { INTERRUPTED } from "../../../toolchain/interruption.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { goneHosts, withLogins } from "./logins.ts";

@@ -1,5 +1,4 @@
-import { hostId } from "../../../components/internal/util/nodeId.ts";
-import { operands, runOn, sh } from "../../../components/internal/util/shell.ts";
+import { hostId, operands, runOn, sh } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

@@ -1,5 +1,4 @@
-import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
-import { type ShellWords, sh as shell } from "../../../components/internal/util/shell.ts";
+import { type ShellWords, sh as shell, withoutPrefix } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";

@@ -1,5 +1,4 @@
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
-import { PORTS } from "../../../components/internal/util/ports.ts";
+import { hostOf, PORTS } from "../../../components/internal/index.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import {
   addressOf,

@@ -1,7 +1,10 @@
-import { readScript } from "../../../components/internal/shell/scriptText.ts";
-import { distinctFindings, type Finding } from "../../../components/internal/util/finding.ts";
-import { hostId } from "../../../components/internal/util/nodeId.ts";
-import { errorTail } from "../../../components/internal/util/run.ts";
+import {
+  distinctFindings,
+  errorTail,
+  type Finding,
+  hostId,
+  readScript,
+} from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
 import { selectChecks } from "../../verify/checks/select.ts";

@@ -1,5 +1,4 @@
-import { objectName } from "../../../components/internal/util/identity.ts";
-import { hostId } from "../../../components/internal/util/nodeId.ts";
+import { hostId, objectName } from "../../../components/internal/index.ts";
 import { hostOfSource, isHost, type Source, type Target } from "../../../stacks/checks/fields.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";

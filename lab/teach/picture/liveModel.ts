@@ -1,4 +1,4 @@
-import { hostOf, nodeId } from "../../../components/internal/util/nodeId.ts";
+import { hostOf, nodeId } from "../../../components/internal/index.ts";
 import { node } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
 import { observe } from "../../hosts/observe.ts";

@@ -1,4 +1,4 @@
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
+import { hostOf } from "../../../components/internal/index.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import {
   isMisrouted,

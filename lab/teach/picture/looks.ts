@@ -1,4 +1,4 @@
-import type { PARENT_DRIVERS } from "../../../components/internal/util/dockerNames.ts";
+import type { PARENT_DRIVERS } from "../../../components/internal/index.ts";
 import type { TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
 
 type Colour = readonly [light: string, dark: string];

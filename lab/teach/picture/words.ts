@@ -1,4 +1,4 @@
-import { networkOf } from "../../../components/internal/util/cidr.ts";
+import { networkOf } from "../../../components/internal/index.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import { linkLook } from "./looks.ts";
 import { factOf, type Model, type ModelLink, type ModelNode } from "./model.ts";

@@ -3,7 +3,7 @@ import {
   fetchLocally,
   type Page,
   pageIn,
-} from "../../../components/reachability/pages.ts";
+} from "../../../components/reachability/index.ts";
 import type { Source } from "../../../stacks/checks/fields.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSessions } from "../../hosts/session.ts";

@@ -1,5 +1,4 @@
-import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
+import { hostOf, withoutPrefix } from "../../../components/internal/index.ts";
 import { fromHost, type Source } from "../../../stacks/checks/fields.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { ProbeError } from "../../hosts/probeError.ts";

@@ -1,4 +1,4 @@
-import { addressOnHost } from "../../../components/reachability/pages.ts";
+import { addressOnHost } from "../../../components/reachability/index.ts";
 import { requireRunningContainer } from "../../hosts/required.ts";
 import type { HostSession } from "../../hosts/session.ts";
 

@@ -1,28 +1,22 @@
 import {
+  type AskedOnEngine,
   connectCommand,
+  EndProblem,
   type Endpoint,
   inNetworkOf,
-  outcomeIn,
-  ProbeFailure,
-} from "../../../components/reachability/connect.ts";
-import {
   namedEndpoints,
+  outcomeIn,
+  outsideViolationsOf,
   ownEndpoints,
   PROBES,
-  routesOf,
-  senderCommands,
-} from "../../../components/reachability/expectation.ts";
-import {
-  type AskedOnEngine,
-  EndProblem,
+  ProbeFailure,
   questionBetween,
   readEnd,
-} from "../../../components/reachability/question.ts";
-import {
-  outsideViolationsOf,
+  routesOf,
+  senderCommands,
   type Violation,
   violationsOf,
-} from "../../../components/reachability/violations.ts";
+} from "../../../components/reachability/index.ts";
 import type { ProbedContainer } from "../../../stacks/checks/fields.ts";
 import type { CheckOf } from "../../../stacks/checks/kinds.ts";
 import { LOCAL } from "../../../stacks/values/fields.ts";

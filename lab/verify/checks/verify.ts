@@ -1,5 +1,5 @@
 import pMap from "p-map";
-import { poll } from "../../../components/internal/util/poll.ts";
+import { poll } from "../../../components/internal/index.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { statusOf } from "../../hosts/containers.ts";

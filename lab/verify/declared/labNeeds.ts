@@ -1,4 +1,4 @@
-import type { EngineSetting } from "../../../components/internal/util/dockerNames.ts";
+import type { EngineSetting } from "../../../components/internal/index.ts";
 import { describedLab, LAB_NAMES } from "../../../stacks/labs/index.ts";
 
 /**

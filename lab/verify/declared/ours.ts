@@ -1,4 +1,4 @@
-import { type Identity, ownerOf } from "../../../components/internal/util/identity.ts";
+import { type Identity, ownerOf } from "../../../components/internal/index.ts";
 import { PROJECT_NAME } from "../../../toolchain/environment.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { type Finding, withHostInFixes } from "../../../components/internal/util/finding.ts";
+import { type Finding, withHostInFixes } from "../../../components/internal/index.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import type { CheckResult } from "../checks/verify.ts";
 import type { Outputs } from "../declared/outputs.ts";

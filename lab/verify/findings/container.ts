@@ -1,10 +1,11 @@
 import {
   type Finding,
+  operands,
   problem,
+  sh,
   warning,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { operands, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/internal/index.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
 import { observe } from "../../hosts/observe.ts";
 import { cableFaults } from "../../network/faults/cable.ts";

@@ -1,6 +1,10 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
-import { objectName } from "../../../components/internal/util/identity.ts";
-import { markAsPlaced, type Shell, sh } from "../../../components/internal/util/shell.ts";
+import {
+  type Finding,
+  markAsPlaced,
+  objectName,
+  type Shell,
+  sh,
+} from "../../../components/internal/index.ts";
 import { expectedMachines, machineNames, readMachines } from "../../hosts/machines.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import type { ObservedHost } from "../../hosts/session.ts";

@@ -1,5 +1,4 @@
-import { GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
-import { nodeId } from "../../../components/internal/util/nodeId.ts";
+import { GWBRIDGE, nodeId } from "../../../components/internal/index.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
 import type { Container } from "../../hosts/containers.ts";

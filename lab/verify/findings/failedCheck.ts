@@ -1,9 +1,9 @@
 import {
   distinctFindings,
   type Finding,
+  hostOf,
   problem,
-} from "../../../components/internal/util/finding.ts";
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
+} from "../../../components/internal/index.ts";
 import { hostOfSource, isHost, type Source } from "../../../stacks/checks/fields.ts";
 import type { Check, CheckOf } from "../../../stacks/checks/kinds.ts";
 import { incompatibleSettingsOn } from "../../hosts/engineVerdicts.ts";

@@ -1,14 +1,14 @@
-import { foreignRules } from "../../../components/host/firewall/foreignRules.ts";
-import { packetsBetween } from "../../../components/host/firewall/ways.ts";
-import { isClusterLab } from "../../../components/host/path/hostPorts.ts";
-import { GWBRIDGE, isEngineNetwork } from "../../../components/internal/util/dockerNames.ts";
+import { foreignRules, isClusterLab, packetsBetween } from "../../../components/host/index.ts";
 import {
   type Finding,
+  GWBRIDGE,
+  hostOf,
+  isEngineNetwork,
+  operands,
   problem,
+  sh,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
-import { operands, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/internal/index.ts";
 import { hostOfSource } from "../../../stacks/checks/fields.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { firewallOf } from "../../hosts/firewall/read.ts";

@@ -1,12 +1,15 @@
-import { failureTolerance } from "../../../components/etcd/args/settings.ts";
+import { failureTolerance } from "../../../components/etcd/index.ts";
 import {
   type Finding,
+  hostOf,
+  markAsPlaced,
   problem,
+  runOn,
+  type Shell,
+  sh,
   skipped,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { hostOf } from "../../../components/internal/util/nodeId.ts";
-import { markAsPlaced, runOn, type Shell, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/internal/index.ts";
 import { clusterStore, lacksEngine } from "../../hosts/engineInfo.ts";
 import {
   engineRestartAdvice,

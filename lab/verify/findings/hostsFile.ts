@@ -1,5 +1,4 @@
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, problem, sh } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { changeMount, etcFile } from "../../hosts/etc/read.ts";
 import { observe } from "../../hosts/observe.ts";

@@ -1,4 +1,4 @@
-import { hostId } from "../../../components/internal/util/nodeId.ts";
+import { hostId } from "../../../components/internal/index.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import type { Inventory, NamespaceBehind } from "../../network/inventory.ts";
 import { type NamespaceGraph, namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";

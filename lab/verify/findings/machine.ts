@@ -1,5 +1,10 @@
-import { type Finding, problem, skipped } from "../../../components/internal/util/finding.ts";
-import { markAsPlaced, sh } from "../../../components/internal/util/shell.ts";
+import {
+  type Finding,
+  markAsPlaced,
+  problem,
+  sh,
+  skipped,
+} from "../../../components/internal/index.ts";
 import type { HostMachine } from "../../hosts/machines.ts";
 
 const STATES: Readonly<Record<HostMachine["state"], string>> = {

@@ -1,9 +1,4 @@
-import {
-  type Finding,
-  problem,
-  withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { sh } from "../../../components/internal/util/shell.ts";
+import { type Finding, problem, sh, withHostInFixes } from "../../../components/internal/index.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { netnsExec } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";

@@ -1,9 +1,9 @@
 import {
   type Finding,
+  nodeId,
   problem,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { nodeId } from "../../../components/internal/util/nodeId.ts";
+} from "../../../components/internal/index.ts";
 import { observe } from "../../hosts/observe.ts";
 import { driverOf } from "../../network/drivers/drivers.ts";
 import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";

@@ -1,4 +1,4 @@
-import type { Finding } from "../../../components/internal/util/finding.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import { containerFaults } from "./container.ts";
 import { type EnvironmentContext, environmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";

@@ -1,13 +1,13 @@
-import { peerFaults } from "../../../components/host/firewall/peers.ts";
-import { HOST_PORTS, isClusterLab } from "../../../components/host/path/hostPorts.ts";
+import { HOST_PORTS, isClusterLab, peerFaults } from "../../../components/host/index.ts";
 import {
   distinctFindings,
   type Finding,
+  hostId,
   problem,
+  runOn,
+  sh,
   withHostInFixes,
-} from "../../../components/internal/util/finding.ts";
-import { hostId } from "../../../components/internal/util/nodeId.ts";
-import { runOn, sh } from "../../../components/internal/util/shell.ts";
+} from "../../../components/internal/index.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../hosts/observe.ts";

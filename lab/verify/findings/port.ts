@@ -1,5 +1,4 @@
-import { type Finding, problem } from "../../../components/internal/util/finding.ts";
-import { hostId } from "../../../components/internal/util/nodeId.ts";
+import { type Finding, hostId, problem } from "../../../components/internal/index.ts";
 import { nameInTopology } from "../../hosts/containers.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { observe } from "../../hosts/observe.ts";

@@ -1,5 +1,4 @@
-import { stackLabels } from "../../../components/internal/util/identity.ts";
-import { hostId, nodeId } from "../../../components/internal/util/nodeId.ts";
+import { hostId, nodeId, stackLabels } from "../../../components/internal/index.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Container, containersWithLabels } from "../../hosts/containers.ts";
 import { isUp } from "../../hosts/interfaces.ts";

@@ -1,5 +1,11 @@
-import { type Finding, problem, warning } from "../../../components/internal/util/finding.ts";
-import { markAsPlaced, type Shell, sh } from "../../../components/internal/util/shell.ts";
+import {
+  type Finding,
+  markAsPlaced,
+  problem,
+  type Shell,
+  sh,
+  warning,
+} from "../../../components/internal/index.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import {
   managersOf,

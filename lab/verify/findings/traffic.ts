@@ -1,11 +1,13 @@
 import pMap from "p-map";
-import { isAddress } from "../../../components/internal/util/cidr.ts";
 import {
   distinctFindings,
   type Finding,
+  hostId,
+  hostOf,
+  isAddress,
+  nodeId,
   skipped,
-} from "../../../components/internal/util/finding.ts";
-import { hostId, hostOf, nodeId } from "../../../components/internal/util/nodeId.ts";
+} from "../../../components/internal/index.ts";
 import {
   fromHost,
   hostOfSource,

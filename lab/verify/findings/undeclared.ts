@@ -1,6 +1,10 @@
-import { type Finding, warning } from "../../../components/internal/util/finding.ts";
-import { stackLabels } from "../../../components/internal/util/identity.ts";
-import { operands, sh } from "../../../components/internal/util/shell.ts";
+import {
+  type Finding,
+  operands,
+  sh,
+  stackLabels,
+  warning,
+} from "../../../components/internal/index.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { containersWithLabels } from "../../hosts/containers.ts";
 import { filterByLabels } from "../../hosts/labels.ts";

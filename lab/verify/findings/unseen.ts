@@ -1,4 +1,4 @@
-import { type Finding, skipped } from "../../../components/internal/util/finding.ts";
+import { type Finding, skipped } from "../../../components/internal/index.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";

@@ -1,5 +1,4 @@
-import { ownerOf, stackLabels } from "../../../components/internal/util/identity.ts";
-import { hostId } from "../../../components/internal/util/nodeId.ts";
+import { hostId, ownerOf, stackLabels } from "../../../components/internal/index.ts";
 import { type Container, containersWithLabels } from "../../hosts/containers.ts";
 import { clusterStore, engineVersion, lacksEngine } from "../../hosts/engineInfo.ts";
 import { etcdMember, storeKeys } from "../../hosts/etcd.ts";

@@ -1,4 +1,4 @@
-import { GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
+import { GWBRIDGE } from "../../../components/internal/index.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
 

@@ -1,5 +1,4 @@
-import { overlap } from "../../../components/internal/util/cidr.ts";
-import { driverWithArticle, GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
+import { driverWithArticle, GWBRIDGE, overlap } from "../../../components/internal/index.ts";
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from "./adjacency.ts";
 

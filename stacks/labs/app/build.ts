@@ -1,15 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
-  ComposeProject,
-  type ComposeProjectArgs,
-} from "../../../components/compose/ComposeProject.ts";
-import { mayBeHttp } from "../../../components/compose/model/services.ts";
-import {
   type Expectation,
   expectationsIn,
   expectedPagesIn,
-} from "../../../components/compose/prove/expect/expectations.ts";
-import { ownerLabels } from "../../../components/internal/util/identity.ts";
+  mayBeHttp,
+} from "../../../components/compose/index.ts";
+import { ComposeProject, type ComposeProjectArgs } from "../../../components/index.ts";
+import { ownerLabels } from "../../../components/internal/index.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Directions } from "../../environment/directions.ts";
 import type { Lab } from "../../environment/lab.ts";

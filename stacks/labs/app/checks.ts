@@ -1,10 +1,10 @@
-import type { ComposeModel } from "../../../components/compose/model/types.ts";
 import {
+  type ComposeModel,
   type Expectation,
   type ExpectedPage,
   isService,
-} from "../../../components/compose/prove/expect/expectations.ts";
-import { patternOf } from "../../../components/reachability/pages.ts";
+} from "../../../components/compose/index.ts";
+import { patternOf } from "../../../components/reachability/index.ts";
 import { fromHost, type ProbedContainer } from "../../checks/fields.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import { reachableAddress } from "../../values/publishing.ts";

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { expectSetting } from "../../../components/compose/prove/expect/schema.ts";
-import { expected, text } from "../../../components/internal/util/words.ts";
+import { expectSetting } from "../../../components/compose/index.ts";
+import { expected, text } from "../../../components/internal/index.ts";
 import { LOCAL } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 

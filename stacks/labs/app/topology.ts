@@ -1,12 +1,14 @@
-import { networkKeysOf, networkOwnerOf } from "../../../components/compose/model/services.ts";
-import { composeSubnetsOf, isPlainBridge } from "../../../components/compose/model/subnets.ts";
-import type { Service } from "../../../components/compose/model/types.ts";
-import type {
-  ComposePlan,
-  PlannedNetwork,
-  PlannedPort,
-} from "../../../components/compose/plan/types.ts";
-import { GWBRIDGE, isEngineNetwork } from "../../../components/internal/util/dockerNames.ts";
+import {
+  type ComposePlan,
+  composeSubnetsOf,
+  isPlainBridge,
+  networkKeysOf,
+  networkOwnerOf,
+  type PlannedNetwork,
+  type PlannedPort,
+  type Service,
+} from "../../../components/compose/index.ts";
+import { GWBRIDGE, isEngineNetwork } from "../../../components/internal/index.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import { overlayNetworkParts } from "../../topology/ofComponents.ts";
 import {

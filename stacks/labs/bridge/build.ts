@@ -1,6 +1,5 @@
-import { hostAddress } from "../../../components/internal/util/cidr.ts";
-import { interfaceName, ownerOf } from "../../../components/internal/util/identity.ts";
-import { OutsideHost } from "../../../components/network/OutsideHost.ts";
+import { OutsideHost } from "../../../components/index.ts";
+import { hostAddress, interfaceName, ownerOf } from "../../../components/internal/index.ts";
 import {
   attached,
   doesNotResolveCheck,

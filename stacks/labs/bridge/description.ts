@@ -1,6 +1,5 @@
 import * as z from "zod";
-import { subBlock } from "../../../components/internal/util/cidr.ts";
-import { defaultSubnet } from "../../../components/internal/util/identity.ts";
+import { defaultSubnet, subBlock } from "../../../components/internal/index.ts";
 import { network, networkProblems, subnetSchema, withNetwork } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 

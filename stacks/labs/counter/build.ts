@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { HitCounter } from "../../../components/container/HitCounter.ts";
-import { REDIS, WEB } from "../../../components/container/hit-counter/services.ts";
+import { REDIS, WEB } from "../../../components/container/index.ts";
+import { HitCounter } from "../../../components/index.ts";
 import { GREETING, hitCountCheck } from "../../checks/hitCounter.ts";
 import { httpBodyCheck, ping, published, resolvesCheck, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";

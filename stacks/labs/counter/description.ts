@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { text } from "../../../components/internal/util/words.ts";
+import { text } from "../../../components/internal/index.ts";
 import { LOCAL, network, networkProblems, port, withNetwork } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 

@@ -1,6 +1,6 @@
-import { clientUrl, type MemberIdentity } from "../../../components/etcd/args/settings.ts";
-import { EtcdCluster } from "../../../components/etcd/EtcdCluster.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
+import { clientUrl, type MemberIdentity } from "../../../components/etcd/index.ts";
+import { EtcdCluster } from "../../../components/index.ts";
+import { ownerOf } from "../../../components/internal/index.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
 import type { SharedResources } from "../../environment/shared.ts";

@@ -3,7 +3,7 @@ import {
   loopbackClientUrl,
   type MemberIdentity,
   peerUrl,
-} from "../../../components/etcd/args/settings.ts";
+} from "../../../components/etcd/index.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 
 /** Returns the checks of an etcd cluster, which cover rows 9.1 to 9.3 of the tutorial. */

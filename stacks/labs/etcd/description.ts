@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { expected, text } from "../../../components/internal/util/words.ts";
+import { expected, text } from "../../../components/internal/index.ts";
 import { checksums } from "../../values/fields.ts";
 import { describeLab } from "../describe.ts";
 

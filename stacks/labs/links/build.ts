@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { LinkedContainer } from "../../../components/container/LinkedContainer.ts";
+import { LinkedContainer } from "../../../components/index.ts";
 import { doesNotResolveCheck, ping, resolvesCheck, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import {

@@ -1,7 +1,5 @@
-import { parseCidr } from "../../../components/internal/util/cidr.ts";
-import { interfaceName, ownerOf } from "../../../components/internal/util/identity.ts";
-import { MacvlanNetwork } from "../../../components/network/MacvlanNetwork.ts";
-import { OutsideHost } from "../../../components/network/OutsideHost.ts";
+import { MacvlanNetwork, OutsideHost } from "../../../components/index.ts";
+import { interfaceName, ownerOf, parseCidr } from "../../../components/internal/index.ts";
 import {
   driver,
   httpBodyCheck,

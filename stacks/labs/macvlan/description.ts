@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { hostAddress, parseCidr, subBlock } from "../../../components/internal/util/cidr.ts";
+import { hostAddress, parseCidr, subBlock } from "../../../components/internal/index.ts";
 import { subnetSchema } from "../../values/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 

@@ -1,7 +1,5 @@
-import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
-import { NetworkNamespace } from "../../../components/network/NetworkNamespace.ts";
-import { VethPair } from "../../../components/network/VethPair.ts";
+import { NetworkNamespace, VethPair } from "../../../components/index.ts";
+import { ownerOf, withoutPrefix } from "../../../components/internal/index.ts";
 import { interfaceAbsentCheck, interfaceUpCheck, ping } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { withoutPrefix } from "../../../components/internal/util/cidr.ts";
+import { withoutPrefix } from "../../../components/internal/index.ts";
 import { vethAddressesSchema } from "../../values/fields.ts";
 import { describeSingleHostLab } from "../describe.ts";
 

@@ -1,9 +1,6 @@
-import { appendToChain, engineChainKey } from "../../../components/host/engine/dependencyChain.ts";
-import { lastHostAddress } from "../../../components/internal/util/cidr.ts";
-import { GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
-import { ClusterStoreEngine } from "../../../components/overlay/ClusterStoreEngine.ts";
-import { OverlayNetwork } from "../../../components/overlay/OverlayNetwork.ts";
+import { appendToChain, engineChainKey } from "../../../components/host/index.ts";
+import { ClusterStoreEngine, OverlayNetwork } from "../../../components/index.ts";
+import { GWBRIDGE, lastHostAddress, ownerOf } from "../../../components/internal/index.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import { BUILT_IN_NETWORKS, type Lab, TINY } from "../../environment/lab.ts";

@@ -1,5 +1,5 @@
-import type { MemberIdentity } from "../../../components/etcd/args/settings.ts";
-import { PORTS } from "../../../components/internal/util/ports.ts";
+import type { MemberIdentity } from "../../../components/etcd/index.ts";
+import { PORTS } from "../../../components/internal/index.ts";
 import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import { etcdChecks } from "../etcd/checks.ts";

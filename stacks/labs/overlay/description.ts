@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { engineSourceProblem } from "../../../components/host/docker/source.ts";
-import { expected, text } from "../../../components/internal/util/words.ts";
+import { engineSourceProblem } from "../../../components/host/index.ts";
+import { expected, text } from "../../../components/internal/index.ts";
 import { engineArchive, MAX_HOSTS, mtu, nodeSlowness, subnetSchema } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeLab } from "../describe.ts";
 import { CLUSTER_SETTINGS } from "../etcd/description.ts";

@@ -1,12 +1,9 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { REDIS, WEB } from "../../../components/container/hit-counter/services.ts";
-import { labelList } from "../../../components/internal/pulumi/labels.ts";
-import { GWBRIDGE } from "../../../components/internal/util/dockerNames.ts";
-import { ownerOf } from "../../../components/internal/util/identity.ts";
-import { SwarmCluster } from "../../../components/swarm/SwarmCluster.ts";
-import { SwarmNetwork } from "../../../components/swarm/SwarmNetwork.ts";
-import { SwarmService } from "../../../components/swarm/SwarmService.ts";
+import { REDIS, WEB } from "../../../components/container/index.ts";
+import { labelList } from "../../../components/forLabs.ts";
+import { SwarmCluster, SwarmNetwork, SwarmService } from "../../../components/index.ts";
+import { GWBRIDGE, ownerOf } from "../../../components/internal/index.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import {

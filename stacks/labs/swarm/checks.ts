@@ -1,4 +1,4 @@
-import { REDIS, WEB } from "../../../components/container/hit-counter/services.ts";
+import { REDIS, WEB } from "../../../components/container/index.ts";
 import { GREETING, hitCountCheck } from "../../checks/hitCounter.ts";
 import { httpBodyCheck, resolvesCheck } from "../../checks/lines.ts";
 import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";

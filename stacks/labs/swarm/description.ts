@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { engineSourceProblem } from "../../../components/host/docker/source.ts";
-import { expected } from "../../../components/internal/util/words.ts";
-import { poolsProblem } from "../../../components/swarm/cluster/settings.ts";
+import { engineSourceProblem } from "../../../components/host/index.ts";
+import { expected } from "../../../components/internal/index.ts";
+import { poolsProblem } from "../../../components/swarm/index.ts";
 import { overlayObjects } from "../../checks/overlayNames.ts";
 import {
   engineArchive,

@@ -1,5 +1,4 @@
-import { isAddress } from "../../../../components/internal/util/cidr.ts";
-import { hostId, hostOf, nodeId } from "../../../../components/internal/util/nodeId.ts";
+import { hostId, hostOf, isAddress, nodeId } from "../../../../components/internal/index.ts";
 import { addressClass } from "../../../hosts/addresses.ts";
 import type { Interface } from "../../../hosts/interfaces.ts";
 import { needsRoot } from "../../../hosts/netnsExec.ts";

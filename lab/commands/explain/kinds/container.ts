@@ -1,5 +1,4 @@
-import { LAB_LABEL } from "../../../../components/internal/util/identity.ts";
-import { nodeId } from "../../../../components/internal/util/nodeId.ts";
+import { LAB_LABEL, nodeId } from "../../../../components/internal/index.ts";
 import { addressClass } from "../../../hosts/addresses.ts";
 import { type Container, nameInTopology, SERVICE_LABEL } from "../../../hosts/containers.ts";
 import { etcFile } from "../../../hosts/etc/read.ts";

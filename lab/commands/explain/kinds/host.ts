@@ -1,4 +1,4 @@
-import { hostId } from "../../../../components/internal/util/nodeId.ts";
+import { hostId } from "../../../../components/internal/index.ts";
 import { clusterStore, engineVersion } from "../../../hosts/engineInfo.ts";
 import { etcdSelf } from "../../../hosts/etcd.ts";
 import { formatInterface } from "../../../hosts/interfaces.ts";

@@ -1,4 +1,4 @@
-import { nodeId } from "../../../../components/internal/util/nodeId.ts";
+import { nodeId } from "../../../../components/internal/index.ts";
 import { hostCertificates, judgeCertificates } from "../../../hosts/etcd/certificates.ts";
 import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../hosts/etcd.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";

@@ -1,4 +1,4 @@
-import { nodeId } from "../../../../components/internal/util/nodeId.ts";
+import { nodeId } from "../../../../components/internal/index.ts";
 import { formatInterfaceState, vethPeerNamespaces } from "../../../hosts/interfaces.ts";
 import { netnsExec } from "../../../hosts/netnsExec.ts";
 import { observe } from "../../../hosts/observe.ts";

@@ -1,4 +1,4 @@
-import { nodeId } from "../../../../components/internal/util/nodeId.ts";
+import { nodeId } from "../../../../components/internal/index.ts";
 import type { Network } from "../../../hosts/networks.ts";
 import { observe } from "../../../hosts/observe.ts";
 import { driverOf } from "../../../network/drivers/drivers.ts";

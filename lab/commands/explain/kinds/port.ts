@@ -1,5 +1,4 @@
-import { problem } from "../../../../components/internal/util/finding.ts";
-import { hostId, hostOf } from "../../../../components/internal/util/nodeId.ts";
+import { hostId, hostOf, problem } from "../../../../components/internal/index.ts";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import type { TopologyNode } from "../../../../stacks/topology/topology.ts";
 import { dnatRulesOfPort } from "../../../hosts/firewall/needed.ts";

@@ -1,13 +1,11 @@
-import { encryptionGuess } from "../../../../components/host/path/findings.ts";
-import { USES } from "../../../../components/host/path/hostPorts.ts";
 import {
+  encryptionGuess,
   type PathEnd,
   portFaults,
   portFaultsBothWays,
-} from "../../../../components/host/path/testPath.ts";
-import { isAddress } from "../../../../components/internal/util/cidr.ts";
-import type { Finding } from "../../../../components/internal/util/finding.ts";
-import { PORTS } from "../../../../components/internal/util/ports.ts";
+  USES,
+} from "../../../../components/host/index.ts";
+import { type Finding, isAddress, PORTS } from "../../../../components/internal/index.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { hasAddress } from "../../../hosts/observe.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";

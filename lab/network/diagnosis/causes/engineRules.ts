@@ -1,9 +1,5 @@
-import { hasDockerZone } from "../../../../components/host/firewall/managers.ts";
-import {
-  type Finding,
-  problem,
-  withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
+import { hasDockerZone } from "../../../../components/host/index.ts";
+import { type Finding, problem, withHostInFixes } from "../../../../components/internal/index.ts";
 import type { EngineRulePurpose } from "../../../hosts/firewall/needed.ts";
 import { engineRestart, ruleFaults } from "../../drivers/bridge.ts";
 import { type BlockingRule, bridgeOutsideDockerZone } from "../../trace/firewall.ts";

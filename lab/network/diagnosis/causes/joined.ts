@@ -1,9 +1,10 @@
 import {
   type Finding,
   problem,
+  type Shell,
+  sh,
   withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
-import { type Shell, sh } from "../../../../components/internal/util/shell.ts";
+} from "../../../../components/internal/index.ts";
 import { type Container, networkOwner, sharesContainerNetwork } from "../../../hosts/containers.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
 import { swarmAttachmentFaults } from "../../faults/swarmAttachment.ts";

@@ -1,6 +1,5 @@
-import { reachableRulesIn } from "../../../../components/host/firewall/reach.ts";
-import { type Finding, problem } from "../../../../components/internal/util/finding.ts";
-import { type Shell, sh } from "../../../../components/internal/util/shell.ts";
+import { reachableRulesIn } from "../../../../components/host/index.ts";
+import { type Finding, problem, type Shell, sh } from "../../../../components/internal/index.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { commandIn, readIn, sysctlIn } from "../../../hosts/netns.ts";
 import { VXLAN_BYTES } from "../../../hosts/overlayFacts.ts";

@@ -1,9 +1,9 @@
 import {
   type Finding,
   problem,
+  sh,
   withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
-import { sh } from "../../../../components/internal/util/shell.ts";
+} from "../../../../components/internal/index.ts";
 import type { Container } from "../../../hosts/containers.ts";
 import type { NamespaceGraph, Nic } from "../../trace/namespaceGraph.ts";
 import type { Hop } from "../../trace/path.ts";

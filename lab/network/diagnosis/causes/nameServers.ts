@@ -1,12 +1,13 @@
 import { isIPv4 } from "node:net";
-import { rulePathsIn } from "../../../../components/host/firewall/ways.ts";
-import { isEngineNetwork } from "../../../../components/internal/util/dockerNames.ts";
+import { rulePathsIn } from "../../../../components/host/index.ts";
 import {
+  chainedWithAnd,
   type Finding,
+  isEngineNetwork,
   problem,
+  sh,
   withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
-import { chainedWithAnd, sh } from "../../../../components/internal/util/shell.ts";
+} from "../../../../components/internal/index.ts";
 import { type Container, sharesContainerNetwork } from "../../../hosts/containers.ts";
 import { engineSettingsOf, settingOf } from "../../../hosts/engineSettings.ts";
 import { LabError } from "../../../hosts/errors.ts";

@@ -2,14 +2,13 @@ import { distance } from "fastest-levenshtein";
 import {
   COMPOSE_PROJECT,
   COMPOSE_SERVICE,
-} from "../../../../components/internal/util/dockerNames.ts";
-import {
   type Finding,
   markAsDeliberate,
+  operands,
   problem,
+  sh,
   withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
-import { operands, sh } from "../../../../components/internal/util/shell.ts";
+} from "../../../../components/internal/index.ts";
 import {
   type Container,
   nameInTopology,

@@ -1,19 +1,17 @@
-import { COMPOSE_SERVICE } from "../../../../components/internal/util/dockerNames.ts";
 import {
   type Advice,
+  COMPOSE_SERVICE,
+  chainedWithAnd,
   type Finding,
   markAsDeliberate,
-  problem,
-  withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
-import {
-  chainedWithAnd,
   markAsPlaced,
   operands,
+  problem,
   runOn,
   type Shell,
   sh,
-} from "../../../../components/internal/util/shell.ts";
+  withHostInFixes,
+} from "../../../../components/internal/index.ts";
 import { nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import { usesParentInterface } from "../../../hosts/interfaces.ts";
 import type { Netns } from "../../../hosts/netns.ts";

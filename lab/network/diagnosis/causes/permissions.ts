@@ -1,9 +1,9 @@
 import {
   type Finding,
   problem,
+  sh,
   withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
-import { sh } from "../../../../components/internal/util/shell.ts";
+} from "../../../../components/internal/index.ts";
 import type { Container } from "../../../hosts/containers.ts";
 import { changeMount, type EtcFile } from "../../../hosts/etc/read.ts";
 import { type Denial, denialOf } from "../../../hosts/etc/readers.ts";

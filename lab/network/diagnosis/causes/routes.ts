@@ -1,6 +1,13 @@
-import { isInside, networkOf, withoutPrefix } from "../../../../components/internal/util/cidr.ts";
-import { type Finding, problem } from "../../../../components/internal/util/finding.ts";
-import { operands, type Shell, sh } from "../../../../components/internal/util/shell.ts";
+import {
+  type Finding,
+  isInside,
+  networkOf,
+  operands,
+  problem,
+  type Shell,
+  sh,
+  withoutPrefix,
+} from "../../../../components/internal/index.ts";
 import type { Interface } from "../../../hosts/interfaces.ts";
 import { commandIn, type Netns, sysctlIn } from "../../../hosts/netns.ts";
 import type { Route } from "../../../hosts/routeLookup.ts";

@@ -1,25 +1,20 @@
 import {
   allowRepliesCommand,
-  targetsSingleAddress,
-} from "../../../../components/host/firewall/admit.ts";
-import {
+  type Chain,
+  droppedByGuard,
+  type Firewall,
   foreignRules,
   foreignRulesWithEffect,
-  isDockerRule,
-} from "../../../../components/host/firewall/foreignRules.ts";
-import { droppedByGuard, isGuardRule } from "../../../../components/host/firewall/guard.ts";
-import {
   hasDockerZone,
+  isDockerRule,
+  isGuardRule,
   managerOfRule,
   ownerOfDrop,
-} from "../../../../components/host/firewall/managers.ts";
-import { reachableRulesIn } from "../../../../components/host/firewall/reach.ts";
-import type { Chain, Firewall, Rule } from "../../../../components/host/firewall/rules.ts";
-import {
-  type Finding,
-  markAsDeliberate,
-  problem,
-} from "../../../../components/internal/util/finding.ts";
+  type Rule,
+  reachableRulesIn,
+  targetsSingleAddress,
+} from "../../../../components/host/index.ts";
+import { type Finding, markAsDeliberate, problem } from "../../../../components/internal/index.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
 import {

@@ -5,9 +5,10 @@ import {
   markAsDeliberate,
   markAsGuess,
   problem,
+  type Shell,
+  sh,
   withHostInFixes,
-} from "../../../../components/internal/util/finding.ts";
-import { type Shell, sh } from "../../../../components/internal/util/shell.ts";
+} from "../../../../components/internal/index.ts";
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
 import {
   bracketedIpv6,

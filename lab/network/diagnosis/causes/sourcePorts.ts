@@ -1,6 +1,5 @@
 import { isIPv6 } from "node:net";
-import { type Finding, problem } from "../../../../components/internal/util/finding.ts";
-import { markAsPlaced, sh } from "../../../../components/internal/util/shell.ts";
+import { type Finding, markAsPlaced, problem, sh } from "../../../../components/internal/index.ts";
 import { bracketedIpv6 } from "../../../hosts/listeners.ts";
 import { type Netns, readIn, sysctlIn } from "../../../hosts/netns.ts";
 import type { Flow } from "../../trace/path.ts";

@@ -1,5 +1,4 @@
-import { type Finding, problem } from "../../../../components/internal/util/finding.ts";
-import { sh } from "../../../../components/internal/util/shell.ts";
+import { type Finding, problem, sh } from "../../../../components/internal/index.ts";
 import { publishedPorts } from "../../../hosts/containers.ts";
 import { socketsIn } from "../../../hosts/listeners.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";

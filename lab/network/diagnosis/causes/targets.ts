@@ -1,4 +1,4 @@
-import { markAsPlaced, type Shell, sh } from "../../../../components/internal/util/shell.ts";
+import { markAsPlaced, type Shell, sh } from "../../../../components/internal/index.ts";
 import { type Container, nameInTopology, serviceName } from "../../../hosts/containers.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";

@@ -1,10 +1,11 @@
-import { isInside, networkOf } from "../../../../components/internal/util/cidr.ts";
 import {
   type Finding,
+  isInside,
   markAsDeliberate,
+  networkOf,
+  PRIVATE,
   problem,
-} from "../../../../components/internal/util/finding.ts";
-import { PRIVATE } from "../../../../components/internal/util/ranges.ts";
+} from "../../../../components/internal/index.ts";
 import { firewallIn } from "../../../hosts/firewall/read.ts";
 import { isVpn } from "../../../hosts/interfaces.ts";
 import { type Netns, sysctlIn } from "../../../hosts/netns.ts";

@@ -1,4 +1,4 @@
-import { counted } from "../../../../components/internal/util/lists.ts";
+import { counted } from "../../../../components/internal/index.ts";
 import type { ModelNode } from "../../picture/model.ts";
 import { byId, h, statusIcon } from "./dom.ts";
 import { kindSwatch } from "./parts.ts";

@@ -1,4 +1,4 @@
-import { counted } from "../../../../components/internal/util/lists.ts";
+import { counted } from "../../../../components/internal/index.ts";
 import { byId, h } from "./dom.ts";
 import { makeList } from "./list.ts";
 import { makePanel } from "./panel.ts";

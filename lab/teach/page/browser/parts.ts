@@ -1,4 +1,4 @@
-import { quoteIfNeeded } from "../../../../components/internal/util/quote.ts";
+import { quoteIfNeeded } from "../../../../components/internal/index.ts";
 import type { ModelCheck, ModelNode } from "../../picture/model.ts";
 import { h, statusIcon } from "./dom.ts";
 import type { PageSelection } from "./state.ts";

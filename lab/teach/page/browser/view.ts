@@ -1,4 +1,4 @@
-import { counted } from "../../../../components/internal/util/lists.ts";
+import { counted } from "../../../../components/internal/index.ts";
 import type { LivePaths, Model, ModelCheck, ModelLink, ModelNode } from "../../picture/model.ts";
 import { kindLabel } from "./words.ts";
 

@@ -1,5 +1,5 @@
-import { poll } from "../../../../components/internal/util/poll.ts";
-import { STARTING_MS } from "../../../../components/reachability/pages.ts";
+import { poll } from "../../../../components/internal/index.ts";
+import { STARTING_MS } from "../../../../components/reachability/index.ts";
 import { fromHost } from "../../../../stacks/checks/fields.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
 import { COMMAND_NOT_RUN_CODES, runFrom } from "../from.ts";

@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { PAGE_TIMEOUT_SEC } from "../../../../components/reachability/pages.ts";
+import { PAGE_TIMEOUT_SEC } from "../../../../components/reachability/index.ts";
 import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { fetchPages } from "../fetchPages.ts";
 import { addressOf } from "../from.ts";

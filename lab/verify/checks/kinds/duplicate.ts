@@ -1,4 +1,4 @@
-import { parseCidr } from "../../../../components/internal/util/cidr.ts";
+import { parseCidr } from "../../../../components/internal/index.ts";
 import { readContainers } from "../../../hosts/containers.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
 import { requireNetwork } from "../../../hosts/required.ts";

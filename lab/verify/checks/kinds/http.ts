@@ -3,7 +3,7 @@ import {
   awaitPage,
   PAGE_TIMEOUT_SEC,
   type Page,
-} from "../../../../components/reachability/pages.ts";
+} from "../../../../components/reachability/index.ts";
 import type { CheckOf } from "../../../../stacks/checks/kinds.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
 import type { HostSessions } from "../../../hosts/session.ts";

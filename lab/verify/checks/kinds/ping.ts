@@ -1,5 +1,5 @@
 import { isIPv4 } from "node:net";
-import { inNetworkOf } from "../../../../components/reachability/connect.ts";
+import { inNetworkOf } from "../../../../components/reachability/index.ts";
 import { hostOfSource, isHost, type Source } from "../../../../stacks/checks/fields.ts";
 import { LOCAL } from "../../../../stacks/values/fields.ts";
 import { PATIENCE_SEC, pingAnswer, pingCommand } from "../../../hosts/ping.ts";

@@ -1,4 +1,4 @@
-import { failureTolerance } from "../../../../components/etcd/args/settings.ts";
+import { failureTolerance } from "../../../../components/etcd/index.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../../hosts/etcd/room.ts";
 import { etcdHealthy, etcdMembers, etcdVersion } from "../../../hosts/etcd.ts";
 import { checkKind } from "../kind.ts";

@@ -1,4 +1,4 @@
-import { poll } from "../../../../components/internal/util/poll.ts";
+import { poll } from "../../../../components/internal/index.ts";
 import { checkKind } from "../kind.ts";
 import { probeReach } from "../reachProbe.ts";
 

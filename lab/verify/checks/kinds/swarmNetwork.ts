@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { InspectedNetwork } from "../../../../components/internal/util/inspected.ts";
+import { InspectedNetwork } from "../../../../components/internal/index.ts";
 import { readJson } from "../../../hosts/readJson.ts";
 import { inspectAsJson } from "../../../hosts/sessions.ts";
 import { swarmNodes } from "../../../hosts/swarm.ts";

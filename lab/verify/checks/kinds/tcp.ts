@@ -2,7 +2,7 @@ import {
   connectCommand,
   type Outcome,
   outcomeIn,
-} from "../../../../components/reachability/connect.ts";
+} from "../../../../components/reachability/index.ts";
 import type { Source } from "../../../../stacks/checks/fields.ts";
 import { PATIENCE_SEC } from "../../../hosts/ping.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";

@@ -1,0 +1,22 @@
+// What lab/ and stacks/ use of this folder. Nothing here may load Pulumi.
+export * from "./connect/names.ts";
+export * from "./model/services.ts";
+export * from "./model/subnets.ts";
+export type * from "./model/types.ts";
+export * from "./plan/acrossHosts.ts";
+export * from "./plan/history.ts";
+export * from "./plan/plan.ts";
+export * from "./plan/record.ts";
+export * from "./plan/resourceNames.ts";
+export * from "./plan/stores.ts";
+export type * from "./plan/types.ts";
+export * from "./prove/expect/expectations.ts";
+export * from "./prove/expect/problems.ts";
+export * from "./prove/expect/schema.ts";
+export * from "./read/command.ts";
+export * from "./read/readProject.ts";
+export * from "./read/variables/marks.ts";
+export * from "./review/moves.ts";
+export * from "./review/review.ts";
+export * from "./review/survey.ts";
+export type * from "./review/types.ts";

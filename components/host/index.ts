@@ -1,0 +1,26 @@
+// What lab/ and stacks/ use of this folder. Nothing here may load Pulumi.
+export * from "./access/dialLimits.ts";
+export * from "./docker/peers.ts";
+export * from "./docker/source.ts";
+export * from "./engine/dependencyChain.ts";
+export * from "./firewall/admit.ts";
+export * from "./firewall/foreignRules.ts";
+export * from "./firewall/guard.ts";
+export * from "./firewall/loginLimit.ts";
+export * from "./firewall/managers.ts";
+export * from "./firewall/peers.ts";
+export * from "./firewall/reach.ts";
+export * from "./firewall/read.ts";
+export type * from "./firewall/rules.ts";
+export * from "./firewall/ways.ts";
+export * from "./machines/knock.ts";
+export * from "./machines/reach.ts";
+export * from "./machines/recorded.ts";
+export * from "./machines/standing.ts";
+export * from "./machines/traces.ts";
+export * from "./path/answers.ts";
+export * from "./path/findings.ts";
+export * from "./path/hostPorts.ts";
+export * from "./path/testPath.ts";
+export * from "./script/receipt.ts";
+export * from "./script/verbs.ts";

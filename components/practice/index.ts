@@ -1,0 +1,2 @@
+// What lab/ and stacks/ use of this folder. Nothing here may load Pulumi.
+export * from "./vm/defaults.ts";
