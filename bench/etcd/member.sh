@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Adds a member to an etcd cluster with plain commands, as the baseline that `npm run bench -- etcd`
 # compares Pulumi with.
 #

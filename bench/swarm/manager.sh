@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Runs on a swarm manager for `npm run bench -- swarm`. Manages the benchmark's services with plain
 # Docker commands, and provides the wait loops that end the timing of every compared tool.
 #

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Tries TCP connections from inside a container or on a host, with BusyBox's nc or else with bash.
 # Prints the outcome of each connection on a line, and changes nothing.
 # Arguments: LABEL TIMEOUT_SECONDS, then ADDRESS PORT for each connection. ADDRESS may be a name.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Prints "specific" if this network namespace has a route to an IPv4 address (the only argument)
 # other than the default route, and "default" if not. Sends no packet. The script reads
 # /proc/net/route, because the probe's image may lack ip(8).

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/hosts
 # The `settings` function prints how a host's Docker engine was started, as `KEY VALUE` lines:
 #   - the command line, systemd unit and settings file (daemon.json, on one line) of dockerd
 #   - the engine's bridge networks
@@ -6,9 +6,7 @@
 #   - the other engines discovered through gossip, if the engine has a cluster store
 # The script changes nothing on the host and requires no variables.
 
-# shellcheck source=components/overlay/engine/strays.sh
 . ../../components/overlay/engine/strays.sh
-# shellcheck source=components/host/library/gossip.sh
 . ../../components/host/library/gossip.sh
 
 settings() {

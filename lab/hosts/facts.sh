@@ -1,15 +1,12 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/hosts
 # Prints facts about a host as `KEY VALUE` lines. The entry points are `system`, `engine`, `facts`
 # (which runs both `system` and `engine`) and `images`. The script changes nothing: no kernel module
 # is loaded and no file is written. Variables:
 #   MODULES   the kernel modules that `system` reports on, separated by spaces
 #   SLOWNESS  the factor by which timeouts are multiplied (default: 1)
 
-# shellcheck source=components/host/library/prelude.sh
 . ../../components/host/library/prelude.sh
-# shellcheck source=components/host/library/kernelModule.sh
 . ../../components/host/library/kernelModule.sh
-# shellcheck source=components/host/library/shown.sh
 . ../../components/host/library/shown.sh
 
 # Template for `docker version`. The first component in the output is the engine itself, and that

@@ -1,13 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/hosts
 # The `machines` function prints a line `machine NAME OWNER STATE PROBLEM` for each virtual machine
 # (PracticeVm) on this host. components/practice/vm/health.sh defines the states. If only root may
 # list the machines, the function prints `machine.hidden USER`. The script changes nothing on the
 # host and takes no variables.
-# shellcheck source=components/host/library/owned.sh
 . ../../components/host/library/owned.sh
-# shellcheck source=components/practice/vm/machines.sh
 . ../../components/practice/vm/machines.sh
-# shellcheck source=components/practice/vm/health.sh
 . ../../components/practice/vm/health.sh
 
 machines() {

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # namespaces [PID...]: prints `process PID INODE` for each PID, and `netns INODE FILE INTERFACES`
 # for each network namespace on the host, starting with the host's own namespace. The script needs
 # root and changes nothing. Variables:

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Usage: sockets.sh PROTOCOL STATE PID...
 # For each PID, prints the /proc/PID/net lines of the sockets in STATE, and the /proc/PID/cgroup
 # lines that contain a container ID. Each line has the form `FILE:LINE`. A process that has exited

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/hosts
 # The `vms` function prints whether this host can run virtual machines, as `KEY VALUE` lines:
 #   vm.missing  a required package that is not installed
 #   vm.machine  the host's CPU architecture
@@ -6,9 +6,7 @@
 #               available to test KVM with
 #   vm.disk     the free space for VM disks, in KiB
 # The script changes nothing on the host and takes no variables.
-# shellcheck source=components/practice/vm/machines.sh
 . ../../components/practice/vm/machines.sh
-# shellcheck source=components/practice/vm/kvm.sh
 . ../../components/practice/vm/kvm.sh
 
 kvm() {

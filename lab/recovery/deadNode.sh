@@ -1,9 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/recovery
 # The function remove_node takes a lost node out of its swarm. Runs on a manager with a quorum.
 #
 # Variable:
 #   NODE  the node's id
-# shellcheck source=components/swarm/cluster/await.sh
 . ../../components/swarm/cluster/await.sh
 
 remove_node() {

@@ -222,7 +222,7 @@ describe("the npm package", function () {
 
   it("contains every shell script that a module or another script refers to", async () => {
     const { readScript } = await import(
-      pathToFileURL(join(installed.unpacked, "dist/shell/scriptText.js")).href
+      pathToFileURL(join(installed.unpacked, "dist/internal/shell/scriptText.js")).href
     );
     for (const script of globSync("dist/**/*.sh", { cwd: installed.unpacked })) {
       assert.doesNotMatch(

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Sets DOCKER_HOST to the engine that the docker command would use. The order of precedence is
 # DOCKER_HOST, DOCKER_CONTEXT, the current context, and the default socket. Also unsets
 # DOCKER_CONTEXT, because that variable overrides the address of a Pulumi docker provider.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Sets the environment variables for Pulumi and for the lab command. lab.sh and pulumi.sh source
 # this file after setting $root to the project's folder. The user's variables are kept where
 # possible.

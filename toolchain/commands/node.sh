@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Puts the Node.js that npm installed for this project first on PATH, if that binary runs on this
 # machine. The caller sets $root to the project's folder. The symlink node_modules/.bin/node may be
 # missing: the Node.js package of every platform provides the command `node`, and npm 9 and 10

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Adds localhost and the address of a remote Docker engine to the user's no_proxy list. Downloads
 # still use the user's proxy. Without these entries, the Pulumi SDK would try to reach the local
 # Pulumi CLI through the proxy, and fail with the gRPC error "14 UNAVAILABLE".

@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/declare
 # Brings a project's containers back after a reboot, in a swarm that no SwarmCluster has made.
 # Takes the variables of reattachUnit.sh.
-# shellcheck source=components/swarm/cluster/reattachUnit.sh
 . ../../swarm/cluster/reattachUnit.sh
 
 check() { : "${COMPOSE_PROJECT:?}"; }

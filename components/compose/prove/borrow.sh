@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Makes the image of a probe's containers on the engine's host, so that a probe downloads nothing.
 # The image is almost empty, and the containers mount the host's programs read-only.
 #

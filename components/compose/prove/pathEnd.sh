@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/prove
 # Prints the engine's address and its data address in the swarm. Only root can read the data
 # address, which is usually the same address.
-# shellcheck source=components/host/library/advertised.sh
 . ../../host/library/advertised.sh
 
 print_swarm_addresses 2>/dev/null ||

@@ -1,15 +1,12 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/prove
 # Handles a temporary container that joins the project's networks.
 #
 # Variables: BORROWED (see borrow.sh), and
 #   CONTAINER   the container's name
 #   ENGINE_SEC  the time limit of a docker command
 #   SLOWNESS    the factor for time limits
-# shellcheck source=components/internal/shell/path.sh
 . ../../internal/shell/path.sh
-# shellcheck source=components/compose/prove/borrow.sh
 . ./borrow.sh
-# shellcheck source=components/swarm/cluster/await.sh
 . ../../swarm/cluster/await.sh
 
 engine() { timeout "$((${ENGINE_SEC:?} * ${SLOWNESS:?}))" docker "$@"; }

@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/review
 # Prints, as lines of a word and a path, which paths of this host are missing or empty, and what
 # copies.sh would do here. Changes nothing.
 #
 # Variables: those of manifest.sh, and
 #   PATHS   the paths to inspect, one per line; absolute, or relative to the managed folder
 set -eu
-# shellcheck source=components/compose/declare/copies/manifest.sh
 . ../declare/copies/manifest.sh
 
 while IFS= read -r path; do

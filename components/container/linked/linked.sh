@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/container/linked
 # Runs a container with a legacy link to another container on the default bridge (docker-run(1),
 # --link). up prints the id of the container.
 #
@@ -9,11 +9,8 @@
 #   TARGET     the id of the container to link to
 #   ALIAS      the hostname under which the container resolves the target
 #   LABELS     the container's labels, one key=value per line
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 SUBJECT="container ${NAME:?}"

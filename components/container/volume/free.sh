@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/container/volume
 # Fails if the engine already has a volume with the wanted name that belongs to another owner. The
 # script changes nothing.
 #
@@ -7,11 +7,8 @@
 #   OWNER      the owner mark of this environment, as project/stack
 #   CREATOR    the owner mark on the volume in the state, if the stack has had another name since
 #   CONTAINER  the name of the container that mounts the volume
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 SUBJECT="volume ${NAME:?}"

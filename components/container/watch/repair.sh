@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Shell code that steps.ts puts in front of the docker commands of each container repair step.
 set -eu
 

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/certificates
 # Issues the certificates of an etcd cluster. Runs on the workstation, and Pulumi keeps the output
 # in its state as a secret.
 #
@@ -24,13 +24,9 @@
 #   DISCARDED              serial numbers of certificates to replace; may be empty
 #   PULUMI_COMMAND_STDOUT  previous output of up; certificates that still match the settings are
 #                          reused
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/etcd/scripts/names.sh
 . ../scripts/names.sh
-# shellcheck source=components/etcd/certificates/issue.sh
 . ./issue.sh
 
 SUBJECT="certificates of the etcd cluster"

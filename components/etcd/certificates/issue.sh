@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/certificates
 # Issues single certificates with openssl, using files in the current folder. certificates.sh
 # includes this file. A function that issues a certificate prints "CERTIFICATE KEY" in base64.
 #
 # Variables:
 #   DAYS   how long the certificates of members and clients are valid
 #   TOKEN  the cluster's token
-# shellcheck source=components/etcd/scripts/random.sh
 . ../scripts/random.sh
 
 # Twenty years, so that a CA outlives every certificate that it signs, even after waiting a full

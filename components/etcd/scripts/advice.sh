@@ -1,12 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # The fixes that the errors about an etcd cluster suggest.
 #
 # Variables:
 #   CHOSEN       the member that the argument continueFrom names; may be empty
 #   LAB_RECOVER  the command that repairs the lab; empty in other programs
-# shellcheck source=components/etcd/scripts/cluster.sh
 . ./cluster.sh
-# shellcheck source=components/etcd/scripts/names.sh
 . ./names.sh
 
 # print_recovery_advice MEMBER: prints how to recover the cluster from MEMBER after the quorum is

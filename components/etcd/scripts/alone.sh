@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Lets an etcd cluster go on from one member's data: after so many members were lost that the quorum
 # cannot return, or because the user has chosen that member. resume.sh includes this file.
 #
@@ -7,9 +7,7 @@
 #           no recovery was ever needed
 #   CHOSEN  that member's name if the user has chosen the member, otherwise empty. The scripts of
 #           the other members then run after that member's script
-# shellcheck source=components/etcd/scripts/join.sh
 . ./join.sh
-# shellcheck source=components/etcd/scripts/force.sh
 . ./force.sh
 
 # Succeeds if the cluster is being recovered, and this member has not yet taken part.

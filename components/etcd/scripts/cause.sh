@@ -1,11 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Explains why the etcd member NAME has no quorum, from its log and from the members' metrics.
 #
 # Variable:
 #   PEERS  as in cluster.sh
-# shellcheck source=components/etcd/scripts/advice.sh
 . ./advice.sh
-# shellcheck source=components/etcd/scripts/log.sh
 . ./log.sh
 
 # Pattern of log lines that explain a missing quorum. The texts come from Go's libraries, so they

@@ -1,9 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Read-only checks of the host and of the data of the etcd member NAME. member.sh includes this
 # file, and lists the variables.
-# shellcheck source=components/etcd/scripts/storage.sh
 . ./storage.sh
-# shellcheck source=components/etcd/scripts/ownership.sh
 . ./ownership.sh
 
 SCHEME_FIX="TLS cannot be turned on or off in a running cluster: set tls as it was, or replace the token, which makes an empty cluster (pulumi up --replace, with the resource that ends in -creation)"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Functions that query an etcd cluster or change its list of members. URLS stands for client URLs
 # that are separated by commas. A ROW is a line of `etcdctl member list`, with the columns id,
 # status, name, peer URLs, client URLs and the learner flag.
@@ -7,9 +7,7 @@
 #   NAME   name of this host's member
 #   PEERS  one "NAME CLIENT_URL PEER_URL" line for each current or former member
 #   TOKEN  the cluster's token
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
-# shellcheck source=components/etcd/scripts/http.sh
 . ./http.sh
 
 # The etcd key (v3 API) under which the cluster stores its own token, so that scripts can tell this

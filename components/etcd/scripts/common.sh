@@ -1,15 +1,12 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Paths and helper functions shared by all scripts that manage the etcd member NAME on this host.
 #
 # Variables:
 #   SUPERVISOR  systemd or nohup
 #   V2          yes if the member serves the v2 API, otherwise no
 #   SLOWNESS    etcd's election timeout in seconds, rounded up; 1 by default
-# shellcheck source=components/etcd/scripts/etcdctl.sh
 . ./etcdctl.sh
-# shellcheck source=components/host/library/architecture.sh
 . ../../host/library/architecture.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 UNIT=dockernet-etcd-${NAME-}

@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Compares the data of etcd members while clients go on writing. etcd hashes only its v3 keys, so
 # the v2 keys, in which Docker stores its networks, are listed and compared here.
-# shellcheck source=components/etcd/scripts/cluster.sh
 . ./cluster.sh
 
 # How long one member may need to hash or list its keys, in seconds.

@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # The copies of its data that the etcd member NAME keeps in $STATE, before a recovery changes the
 # data, and before the member discards the data. Only down deletes a copy.
-# shellcheck source=components/etcd/scripts/process.sh
 . ./process.sh
 
 # stop_and_back_up INCIDENT: stops the member, copies its data, and sets backup_folder. INCIDENT is

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Prints the token that distinguishes an etcd cluster from all other clusters. The token is
 # generated once on the workstation and kept in the Pulumi state, so it survives the loss of the
 # members' hosts.
@@ -8,9 +8,7 @@
 #   FORMER                 token to reuse if dockernet's first release created the cluster; may be
 #                          empty
 #   PULUMI_COMMAND_STDOUT  previous output of up, whose token is reused
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/etcd/scripts/random.sh
 . ./random.sh
 
 check() { :; }

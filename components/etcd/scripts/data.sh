@@ -1,8 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Tells in what condition the data of the etcd member NAME is on this host. Every script asks here
 # before it treats the data as gone, because the answer to a loss is to join or restore without the
 # data.
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
 
 FSTAB=/etc/fstab

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Runs etcdctl on a host, reads its output, and stores the certificates that it needs.
 #
 # Variable:

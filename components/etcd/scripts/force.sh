@@ -1,9 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Turns the data of the stopped etcd member NAME into a cluster of that member alone
 # (https://etcd.io/docs/v3.4/op-guide/recovery/). alone.sh includes this file.
-# shellcheck source=components/etcd/scripts/isolated.sh
 . ./isolated.sh
-# shellcheck source=components/etcd/scripts/membership.sh
 . ./membership.sh
 
 FORCE_LOG=$STATE/alone.log

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # The verdict on an etcd cluster: whether its members form one cluster, hold the same data, and can
 # write. quorum.sh and the labs act on this verdict, and storage.sh adds what only a member's own
 # host can tell. The verdict changes nothing, and has these lines, or none for a healthy cluster:
@@ -6,7 +6,6 @@
 #   fix TEXT         how to mend the fault in the line before
 #   warning ID TEXT  a fault that may come soon
 #   unknown TEXT     why the verdict is incomplete
-# shellcheck source=components/etcd/scripts/sides.sh
 . ./sides.sh
 
 # A write has at most 1.5 MiB, and etcd raises its alarm if the write would not fit.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Requests to etcd's HTTP API.
 #
 # Variable:

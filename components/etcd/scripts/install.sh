@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Installs etcd on this host from the distribution's package or from an archive, and removes etcd
 # again. The file $STATE/program lists the folders of the etcd versions that a member needs.
 # member.sh includes this file.
@@ -9,11 +9,8 @@
 #   URL      URL of the archive, with {arch} standing for the architecture
 #   VERSION  version of the archive
 #   V2       yes if the member serves the v2 API, otherwise no
-# shellcheck source=components/host/library/packages.sh
 . ../../host/library/packages.sh
-# shellcheck source=components/host/library/archives.sh
 . ../../host/library/archives.sh
-# shellcheck source=components/etcd/scripts/packagedUnit.sh
 . ./packagedUnit.sh
 
 if [ "${SOURCE-}" = either ]; then

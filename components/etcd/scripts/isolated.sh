@@ -1,8 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Runs a temporary etcd in a network namespace of its own. Such an etcd has a real member's id, and
 # contacts the other members while it replays the log, even with --force-new-cluster. In the
 # namespace it reaches no member, and no client can write to it.
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
 
 isolated_pid=

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Starts the etcd member NAME without data: the member either bootstraps a new cluster with the
 # other members, or joins the running cluster.
 #
@@ -6,9 +6,7 @@
 #   MEMBERS  all configured members, in the format of --initial-cluster
 #   EXISTS   whether the cluster may have been running when its members or hosts last changed: yes,
 #            no or lost (etcd/members/rosterRules.ts)
-# shellcheck source=components/etcd/scripts/copies.sh
 . ./copies.sh
-# shellcheck source=components/etcd/scripts/leave.sh
 . ./leave.sh
 
 # Timeouts in seconds: for the running cluster to respond, and for a new member to catch up.

@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Removes the etcd member NAME from its cluster, so that the member no longer counts towards the
 # quorum.
-# shellcheck source=components/etcd/scripts/membership.sh
 . ./membership.sh
 
 # How long a failed new member tries to leave, in seconds. An undo has 30 s after a timeout.

@@ -1,6 +1,5 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Reads the log of the etcd member NAME, from the journal or from the file of nohup.
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
 
 # Prints the last ten lines of the member's log. Skips etcd's usage text, which would push out the

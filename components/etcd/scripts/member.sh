@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Installs and runs one etcd member on this host, as the tutorial does by hand:
 #   the download      install_etcd
 #   the command line  print_etcd_arguments
@@ -42,17 +42,11 @@
 #   OWNER                   project/stack; may be empty
 #   DISK                    the id of the host's disk. The script ignores DISK, and Pulumi's state
 #                           records through DISK with which disk the member has joined
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/look.sh
 . ../../host/library/look.sh
-# shellcheck source=components/etcd/scripts/checks.sh
 . ./checks.sh
-# shellcheck source=components/etcd/scripts/install.sh
 . ./install.sh
-# shellcheck source=components/etcd/scripts/ports.sh
 . ./ports.sh
-# shellcheck source=components/etcd/scripts/resume.sh
 . ./resume.sh
 
 SUBJECT="etcd member ${NAME-}"

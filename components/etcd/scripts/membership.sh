@@ -1,19 +1,14 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Tells which member of its cluster this host's etcd member is, and whether that member has a
 # quorum. join.sh, resume.sh and leave.sh build on these functions.
 #
 # Variables:
 #   ADDRESS                 IPv4 address of the member
 #   CLIENT_PORT, PEER_PORT  TCP ports of the member
-# shellcheck source=components/etcd/scripts/process.sh
 . ./process.sh
-# shellcheck source=components/etcd/scripts/turn.sh
 . ./turn.sh
-# shellcheck source=components/etcd/scripts/cause.sh
 . ./cause.sh
-# shellcheck source=components/etcd/scripts/sides.sh
 . ./sides.sh
-# shellcheck source=components/etcd/scripts/wal.sh
 . ./wal.sh
 
 # How long to wait for a member to become healthy, in seconds.

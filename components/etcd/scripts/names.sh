@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Defines the common name (CN) that all member certificates share. Members accept peer connections
 # only from certificates with this CN, so a client certificate cannot be used to act as a peer.
 

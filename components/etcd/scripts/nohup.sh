@@ -1,10 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Runs the etcd member NAME in the background without a supervisor, as the tutorial does. process.sh
 # includes this file.
 #
 # Variable:
 #   tls_folder  folder with the certificates (etcdctl.sh); empty without TLS
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
 
 PID_FILE=/run/$UNIT.pid

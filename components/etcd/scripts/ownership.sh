@@ -1,10 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Tells whom the etcd members on this host belong to. A member's folder has the cluster's token in
 # the file `token`, and the environment's owner mark in the file `owner`. member.sh includes this
 # file, and lists the variables.
-# shellcheck source=components/host/library/owned.sh
 . ../../host/library/owned.sh
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
 
 owned() {

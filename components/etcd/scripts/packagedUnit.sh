@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Keeps etcd.service, the unit of the distribution's etcd package, from running. That unit listens
 # on etcd's default ports, and a package update may enable it, so the unit is masked while this host
 # has a member. install.sh includes this file.
 #
 # Variables:
 #   CLIENT_PORT, PEER_PORT  TCP ports of the member
-# shellcheck source=components/etcd/scripts/systemctl.sh
 . ./systemctl.sh
 
 # This file exists if dockernet masked etcd.service.

@@ -1,10 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Detects other processes that listen on the ports of the etcd member NAME. member.sh includes this
 # file.
 #
 # Variables:
 #   CLIENT_PORT, PEER_PORT  TCP ports of the member
-# shellcheck source=components/etcd/scripts/process.sh
 . ./process.sh
 
 check_ports() {

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Starts and stops the process of the etcd member NAME on this host, either as a systemd unit
 # (unit.sh) or unsupervised (nohup.sh). Both run etcd with print_etcd_arguments of member.sh.
 #
@@ -6,13 +6,9 @@
 #   ADDRESS     IPv4 address of the member
 #   PEER_PORT   TCP port of the member for its peers
 #   SUPERVISOR  systemd or nohup
-# shellcheck source=components/etcd/scripts/data.sh
 . ./data.sh
-# shellcheck source=components/etcd/scripts/log.sh
 . ./log.sh
-# shellcheck source=components/etcd/scripts/unit.sh
 . ./unit.sh
-# shellcheck source=components/etcd/scripts/nohup.sh
 . ./nohup.sh
 
 # Starts or restarts etcd with the configured settings, and does not wait for a quorum.

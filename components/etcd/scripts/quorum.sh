@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Waits until every member of an etcd cluster is healthy, which requires a quorum, and fails unless
 # the verdict of health.sh is clean. After an upgrade, also waits until the cluster has switched to
 # the new version. Then removes the members that are no longer configured, one at a time, while the
@@ -20,11 +20,8 @@
 #   OWNER                       project/stack; may be empty
 #   CHOSEN, LAB_RECOVER         as in advice.sh
 #   SLOWNESS                    as in common.sh
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/etcd/scripts/health.sh
 . ./health.sh
-# shellcheck source=components/etcd/scripts/cause.sh
 . ./cause.sh
 
 SUBJECT=etcd

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # print_random_hex BYTES: prints two hexadecimal digits for each random byte.
 print_random_hex() {
   local bytes

@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Runs the etcd member NAME with its data and the configured settings. In a running cluster, the
 # members restart one at a time. resume.sh includes this file.
-# shellcheck source=components/etcd/scripts/upgrade.sh
 . ./upgrade.sh
 
 # apply_configuration ROLE: ROLE is voter, learner or empty, as print_member_role prints it.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Prints the variable TEXT, so that Pulumi records the text in its state as this script's output.
 
 check() { :; }

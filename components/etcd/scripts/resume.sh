@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Decides what becomes of the etcd member NAME if the member already has data. The member keeps its
 # data even if the configured list of members has changed. It keeps a copy and joins anew only if:
 #   - the cluster goes on from another member's data (alone.sh),
@@ -10,11 +10,8 @@
 # Variables:
 #   MEMBERS  all configured members, in the format of --initial-cluster
 #   PEERS    as in cluster.sh
-# shellcheck source=components/etcd/scripts/alone.sh
 . ./alone.sh
-# shellcheck source=components/etcd/scripts/reconfigure.sh
 . ./reconfigure.sh
-# shellcheck source=components/etcd/scripts/storage.sh
 . ./storage.sh
 
 # How long a member that has just started is watched for a quorum or an error, in seconds.

@@ -1,10 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Finds the running etcd cluster, and refuses a cluster that has split. A snapshot that is restored
 # on one member, or a forced new cluster, makes a second cluster with the same token. A side is a
 # group of members that have the same cluster id and the same member list.
-# shellcheck source=components/etcd/scripts/advice.sh
 . ./advice.sh
-# shellcheck source=components/etcd/scripts/compare.sh
 . ./compare.sh
 
 # The client URL of the member whose side the user has chosen in this update, or nothing.

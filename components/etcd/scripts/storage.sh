@@ -1,11 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Tells whether the etcd member NAME has enough disk space, and whether etcd can use the member's
 # data. data.sh tells whether that data is there.
-# shellcheck source=components/etcd/scripts/data.sh
 . ./data.sh
-# shellcheck source=components/etcd/scripts/log.sh
 . ./log.sh
-# shellcheck source=components/etcd/scripts/systemctl.sh
 . ./systemctl.sh
 
 # Each file of the write-ahead log takes 64 MB, and etcd preallocates the next file.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Reads the state of systemd's units. `systemctl is-active` is of no use for this, because it fails
 # alike for an inactive unit and for a systemd that does not answer.
 

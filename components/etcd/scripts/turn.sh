@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # The cluster lock, which is stored in etcd itself and lets only one member change a running cluster
 # at a time. The functions reach the cluster at cluster_urls (cluster.sh).
-# shellcheck source=components/etcd/scripts/cluster.sh
 . ./cluster.sh
 
 # Two etcd keys (v3 API): LOCK_KEY names the member that holds the lock, and FAILURE_KEY names the

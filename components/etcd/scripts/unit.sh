@@ -1,12 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Runs the etcd member NAME as a systemd unit. process.sh includes this file.
 #
 # Variables:
 #   tls_folder  folder with the certificates (etcdctl.sh); empty without TLS
 #   OWNER       project/stack; may be empty
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
-# shellcheck source=components/etcd/scripts/systemctl.sh
 . ./systemctl.sh
 
 NO_DATA_ADVICE="The etcd data is gone or unreadable. Mount its disk, or run pulumi up"

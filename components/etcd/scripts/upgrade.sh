@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Checks that the configured etcd version can take over the data that the member NAME wrote with its
 # previous version (https://etcd.io/docs/v3.6/upgrades/). The configured version is wanted_version,
 # which the checks of install.sh set.
 #
 # Variable:
 #   V2  yes if the member serves the v2 API, otherwise no
-# shellcheck source=components/etcd/scripts/membership.sh
 . ./membership.sh
 
 # The first patch release of etcd 3.5 that can be safely upgraded to 3.6

@@ -1,7 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/etcd/scripts
 # Reads from the write-ahead log which member, and which cluster, the data of the etcd member NAME
 # belongs to. The ids do not depend on the member's address, and need no running etcd.
-# shellcheck source=components/etcd/scripts/common.sh
 . ./common.sh
 
 # Both functions print nothing if there is no data.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/docker
 # Ensures that this host has a Docker engine. An existing engine is used as it is. Otherwise up
 # installs an engine (source.sh), and down removes that engine again (removal.sh). up prints the
 # engine's version.
@@ -11,21 +11,13 @@
 # Variables, in addition to the variables of source.sh and subnets.sh:
 #   OWNER         project/stack; the only variable that down needs
 #   FORMER_OWNER  OWNER before its last change, as by a rename of the stack; may be empty
-# shellcheck source=components/host/library/prelude.sh
 . ../library/prelude.sh
-# shellcheck source=components/host/library/look.sh
 . ../library/look.sh
-# shellcheck source=components/host/library/owned.sh
 . ../library/owned.sh
-# shellcheck source=components/host/library/packages.sh
 . ../library/packages.sh
-# shellcheck source=components/host/docker/source.sh
 . ./source.sh
-# shellcheck source=components/host/docker/settings.sh
 . ./settings.sh
-# shellcheck source=components/host/docker/group.sh
 . ./group.sh
-# shellcheck source=components/host/docker/removal.sh
 . ./removal.sh
 
 SUBJECT="Docker engine of this host"

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Manages the group docker for an engine that dockernet installs. Pulumi's Docker provider connects
 # to the engine as the SSH user, without sudo, so that user must be in the group. Part of engine.sh.
 

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Removes a Docker engine that dockernet installed, together with the files, interfaces and firewall
 # rules that the engine created at run time. engine.sh includes this file after source.sh.
 

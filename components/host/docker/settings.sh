@@ -1,9 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/docker
 # Writes the daemon.json of a new engine: rotation of logs, and custom address pools if Docker's
 # default subnets would cut the host off from a peer. The file is written before Docker is
 # installed, because installing the package starts the engine at once. engine.sh includes this file
 # after packages.sh.
-# shellcheck source=components/host/docker/subnets.sh
 . ./subnets.sh
 
 CONFIG=/etc/docker/daemon.json

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/docker
 # Installs a missing Docker engine from the distribution's package if the package has an acceptable
 # version, or else from Docker's static archive. engine.sh includes this file after packages.sh.
 #
@@ -6,11 +6,8 @@
 #   OLDEST, NEWEST  range of acceptable major versions of the package
 #   VERSION         version of the archive
 #   URL             URL of the archive, with {arch} standing for the architecture
-# shellcheck source=components/host/library/architecture.sh
 . ../library/architecture.sh
-# shellcheck source=components/host/library/archives.sh
 . ../library/archives.sh
-# shellcheck source=components/host/library/kernelModule.sh
 . ../library/kernelModule.sh
 
 # The archive gets a separate folder, so that its containerd and runc do not shadow the host's.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Predicts which subnets Docker will pick for docker0 and docker_gwbridge. Docker avoids subnets
 # that are directly attached to the host, but knows nothing about machines behind a router. If a
 # bridge's subnet covers the address of such a machine, the host can no longer reply to that

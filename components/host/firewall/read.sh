@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The `firewall` function prints a host's firewall rules as `KEY VALUE` lines: the rules of both
 # iptables backends (nft and legacy), and the nftables ruleset as JSON, which repeats the rules of
 # iptables-nft. Only root can list the rules, so other users get no output. The script changes

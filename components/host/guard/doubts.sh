@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Finds the doubts: the reasons why the guard might cut traffic that flows today. Each function
 # named list_*_doubts only reads, prints one doubt per line, and fails if it cannot tell.
 # guard.sh describes the variables.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/guard
 # Closes the ports of a Docker cluster to the machines outside the cluster. `up` prints one line:
 #   closed         the rules are in place
 #   until-reboot   the rules are in place, but the host has no systemd to restore them
@@ -20,19 +20,12 @@
 #   MEMBERS    the declared addresses of the cluster
 #   ADMITTED   a line `SUBNET ADDRESS` for each subnet that may send to one of ADDRESSES
 #   RESTORE    the text of restore.sh (unit.sh)
-# shellcheck source=components/host/library/prelude.sh
 . ../library/prelude.sh
-# shellcheck source=components/host/library/owned.sh
 . ../library/owned.sh
-# shellcheck source=components/host/guard/rules.sh
 . ./rules.sh
-# shellcheck source=components/host/guard/unit.sh
 . ./unit.sh
-# shellcheck source=components/host/guard/members.sh
 . ./members.sh
-# shellcheck source=components/host/guard/doubts.sh
 . ./doubts.sh
-# shellcheck source=components/host/guard/trial.sh
 . ./trial.sh
 
 SUBJECT="guard of the cluster's ports"

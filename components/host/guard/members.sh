@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/guard
 # Finds the cluster that this host's engine is in now, which may differ from the declared cluster.
 # The guard drops the packets of undeclared machines, so guard.sh must know the real members before
 # it closes the ports. Nothing in this file changes the host.
@@ -9,15 +9,10 @@
 # Variables:
 #   KIND       swarm, or store for engines that find each other through a cluster store (etcd)
 #   ADDRESSES  this host's declared address in the cluster, and in a swarm also its data address
-# shellcheck source=components/host/library/engineObjects.sh
 . ../library/engineObjects.sh
-# shellcheck source=components/host/library/gossip.sh
 . ../library/gossip.sh
-# shellcheck source=components/host/library/advertised.sh
 . ../library/advertised.sh
-# shellcheck source=components/host/library/shown.sh
 . ../library/shown.sh
-# shellcheck source=components/host/guard/rules.sh
 . ./rules.sh
 
 # Sets these variables:

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/guard
 # Turns the claims on this host into one iptables chain. Each step of a stack that wants the guard
 # has a claim: a file with these lines.
 #   port PROTOCOL NUMBER       a port to close
@@ -6,7 +6,6 @@
 #
 # The chain never accepts a packet, so the host's own firewall still judges the admitted packets.
 # restore.sh runs these functions without `set -e`, so each function checks its commands itself.
-# shellcheck source=components/host/library/text.sh
 . ../library/text.sh
 
 STATE=/var/lib/dockernet-guard

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Tries the guard on a running cluster, with rules that count packets instead of dropping them.
 # Routes show only how packets leave, and a member's packets may arrive in another way.
 

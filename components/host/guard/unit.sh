@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Installs and removes the systemd unit that runs restore.sh. Neither restarts the engine.
 #
 # Variable:

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/identity
 # Records which Docker engine an environment is on, and the owner mark of the environment's objects.
 # Refuses any other engine, because a refresh there would treat all of the objects as deleted.
 #
@@ -12,7 +12,6 @@
 #   ADDRESS                address of the engine
 #   PULUMI_COMMAND_STDOUT  previous output of up: the engine's id, data id, host name and address,
 #                          then the owner (which earlier releases did not record)
-# shellcheck source=components/host/library/prelude.sh
 . ../library/prelude.sh
 
 SUBJECT="environment ${OWNER:?}"

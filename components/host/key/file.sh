@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/key
 # Writes a private SSH key to a file that only the file's owner can read.
 #
 # Variables:
@@ -7,7 +7,6 @@
 #                          contains
 #   PULUMI_COMMAND_STDOUT  previous output of up: the key's checksum, then the folders that were
 #                          created for the file
-# shellcheck source=components/host/library/prelude.sh
 . ../library/prelude.sh
 
 SUBJECT="SSH key in the file ${FILE:?}"

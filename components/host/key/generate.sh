@@ -1,9 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/key
 # Generates an ed25519 key pair and prints the private key, then the public key.
 #
 # Variable:
 #   PULUMI_COMMAND_STDOUT  previous output of up; a key pair in that output is reused
-# shellcheck source=components/host/library/prelude.sh
 . ../library/prelude.sh
 
 SUBJECT="SSH key"

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # print_swarm_addresses: prints the address and the data address with which this host's engine has
 # entered its swarm, or nothing if the engine is in no swarm. Fails if the engine does not answer.
 print_swarm_addresses() {

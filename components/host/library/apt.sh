@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Calls apt and dpkg for packages.sh. A script must include this file after prelude.sh.
 #
 # Variables:

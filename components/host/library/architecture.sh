@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # print_architecture: prints this host's CPU architecture as Go and Debian name it, such as amd64.
 print_architecture() {
   local machine

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Downloads an archive and verifies it against a pinned checksum. A script must include this file
 # after prelude.sh and architecture.sh, and must define the function print_archive_url.
 #

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Prevents a restart of this host's Docker engine while a script is using the engine. Scripts take a
 # shared lock, and a restart takes the same lock exclusively (see engineRestart.sh).
 # The lock is taken on the folder /run, which every user can open.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Functions that query the objects of this host's Docker engine. A script must include this file and
 # prelude.sh.
 #

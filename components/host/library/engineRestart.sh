@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The steps of a restart of this host's Docker engine, in the order of their use.
 
 has_engine_lock=

@@ -1,13 +1,11 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/library
 # Finds out which other engines this host's Docker engine gossips with. Engines with a cluster store
 # use gossip (serf) to tell each other which host runs each container of an overlay network. At
 # startup an engine joins one arbitrary engine listed in the store, and never joins another
 # (nodeJoin in https://github.com/moby/libnetwork/blob/master/drivers/overlay/overlay.go). So
 # engines that start together can split into two groups, whose containers cannot reach each other.
 
-# shellcheck source=components/host/library/journal.sh
 . ./journal.sh
-# shellcheck source=components/host/library/text.sh
 . ./text.sh
 
 GOSSIP_PORT=7946

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Reads network interfaces, whose alias holds their owner mark. These functions tell a missing
 # interface from a failure of ip(8).
 

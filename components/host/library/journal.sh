@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Prints what the Docker engine has logged since its latest start. Fails if the journal cannot be
 # read.
 print_engine_log() {

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Finds out whether this host's kernel has a module, without loading the module.
 
 # print_module_state NAME: prints `available` if the kernel has the module, `missing` if the module

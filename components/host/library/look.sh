@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Defines the read-only verb `look`, for scripts whose checks are functions named check_NAME.
 #
 # Variables:

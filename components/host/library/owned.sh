@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Helper functions for a script's verb `owned`, which lists this host's objects of the kind that the
 # script creates, such as etcd members. Each line has the object's kind, name and owner mark
 # (project/stack), separated by tabs. Objects without an owner mark are skipped. If the parts of an

@@ -1,10 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/library
 # Installs packages with apt and removes them again, along with their dependencies. Several scripts
 # on one host may need the same package, so a ledger records which packages dockernet installed and
 # which scripts need them. A script must include this file after prelude.sh.
-# shellcheck source=components/host/library/apt.sh
 . ./apt.sh
-# shellcheck source=components/host/library/text.sh
 . ./text.sh
 
 # The package ledger is a folder with these lists:

@@ -1,9 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/library
 # Functions shared by several host scripts. A script that includes this file must set SUBJECT to the
 # name of the script's object, which starts every error message.
-# shellcheck source=components/internal/shell/path.sh
 . ../../internal/shell/path.sh
-# shellcheck source=components/host/machines/addresses.sh
 . ../machines/addresses.sh
 
 # refuse MESSAGE [CODE]: prints an error and exits the script with CODE, which defaults to 1. Code 3

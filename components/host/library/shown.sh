@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Reads the cluster store of this host's engine from the engine's API, because docker commands from
 # 24.0 on do not show the store.
 

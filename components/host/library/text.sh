@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Tests on text that a script has already read. `! command | grep -q …` is also true if the command
 # or grep has failed. So a script reads a fact in one statement, and tests the text in the next.
 

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # reach ADDRESS PORT...: prints a line `ADDRESS:PORT RESULT` for each pair. RESULT is open, refused,
 # silent, or unclear if the failure says nothing about the other machine.
 reach() {

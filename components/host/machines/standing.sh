@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Prints as `KEY VALUE` lines what a node knows of its swarm. Changes nothing, and fails if the
 # engine does not answer.
 #   state STATE        the engine's state in the swarm, such as active or inactive

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Tells whether this machine has the token that a stack has left on its VM. A token is the name of
 # an empty file, so stacks that share a machine do not overwrite each other's tokens.
 

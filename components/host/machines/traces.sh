@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Prints the ids by which a stack can recognise this machine, one per line. Changes nothing.
 for folder in /var/lib/dockernet-etcd-*; do
   [ -L "$folder" ] || [ -d "$folder" ] || continue

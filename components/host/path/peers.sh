@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The verb `peers` probes the network path from this host to the other hosts, and prints a line
 # `ADDRESS KEY VALUE` for each probe. testPath.ts calls the single probes. Nothing is changed.
 #

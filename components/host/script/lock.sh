@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Keeps two runs of one script from overlapping. An earlier run whose SSH connection dropped may
 # still be running, and could undo the work of this run. verbs.sh includes this file.
 

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/script
 # Keeps a script from running on the wrong VM. A floating address, and a host key that the program
 # injects, may lead to the VM's successor. verbs.sh includes this file.
 #
@@ -8,7 +8,6 @@
 #   dockernet_machine  the VM's serial, which is new for each machine
 #   dockernet_storage  the serial of STORAGE
 #   dockernet_token    the token that the stack has left on the VM; may be empty
-# shellcheck source=components/host/machines/token.sh
 . ../machines/token.sh
 
 # dockernet_check_machine VERB: exits unless this is the machine that the step is meant for.

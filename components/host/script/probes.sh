@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The preamble that probe.ts sends to a host in order to run the drift probes of several scripts.
 #
 # Variables:

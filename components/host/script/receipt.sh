@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # A script's receipt tells which run has last worked on the script's object. Pulumi records a run
 # only if Pulumi is still there when the run ends, so after an interruption only the host knows.
 # verbs.sh includes this file, after lock.sh.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/script
 # HostScript appends this file to every script that it sends to a host. This file runs one verb (up,
 # update, down or holds) by calling the functions that the script defines:
 #   check   exits with an error if up cannot succeed, before anything is changed
@@ -23,15 +23,10 @@
 # Variables:
 #   STEP      the id of the HostScript resource; runs with the same id never overlap on a host
 #   EXPECTED  an extended regular expression that every output line of up must match; may be empty
-# shellcheck source=components/internal/shell/frame.sh
 . ../../internal/shell/frame.sh
-# shellcheck source=components/internal/shell/path.sh
 . ../../internal/shell/path.sh
-# shellcheck source=components/host/script/lock.sh
 . ./lock.sh
-# shellcheck source=components/host/script/machine.sh
 . ./machine.sh
-# shellcheck source=components/host/script/receipt.sh
 . ./receipt.sh
 
 # dockernet_main VERB [REPAIRS]

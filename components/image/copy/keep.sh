@@ -1,13 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/image/copy
 # Tracks an image that send.sh has sent to this host's engine, so that a destroy removes the image.
 #
 # Variables:
 #   IMAGE  the image's id on this host's engine
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/host/library/engineInUse.sh
 . ../../host/library/engineInUse.sh
 
 SUBJECT="image ${IMAGE:?}"

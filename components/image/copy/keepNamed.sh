@@ -1,9 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/image/copy
 # Names an image that send.sh has sent to this host's engine.
 #
 # Variables, in addition to those of names.sh:
 #   IMAGE  the image's id on this host's engine
-# shellcheck source=components/image/on-host/names.sh
 . ../on-host/names.sh
 
 check() {

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/image/copy
 # Sends an image from the local engine to a remote host's engine, and prints the image's id on the
 # remote engine. The two ids may differ: a containerd image store uses the digest of the image's
 # manifest as the id, and other stores use the digest of the image's configuration.
@@ -11,9 +11,7 @@
 #   SSH_OPTIONS  further arguments for ssh, one per line
 #   SUDO         the prefix of remote commands; may be empty
 #   MACHINE      the serial of the host's VM, or empty; a new machine reruns this script
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineInUse.sh
 . ../../host/library/engineInUse.sh
 
 SUBJECT="image for ${NAME:?}"

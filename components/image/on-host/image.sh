@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/image/on-host
 # Pulls or builds an image on this host's engine, and prints the image's id.
 #
 # Variables, in addition to those of names.sh:
 #   PULLED  the reference of the image to pull, which is the base image if there is a build
 #   FILES   the build context, one `NAME BASE64_CONTENT` per line; empty if nothing is built
 #   ADVICE  text to append to the error if the host cannot pull or build the image
-# shellcheck source=components/image/on-host/names.sh
 . ./names.sh
 
 BASE=${NAME:?}-base

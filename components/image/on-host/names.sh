@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/image/on-host
 # Manages the names that a stack gives an image on this host's engine. An image is always removed by
 # name, never by id. The engine deletes an image together with its last name, so the image survives
 # as long as the host's owner or another stack has a name for it.
@@ -6,13 +6,9 @@
 # Variables:
 #   NAME   the image's name, as REPOSITORY:TAG (see ownName.ts)
 #   OWNER  the owner mark, as project/stack
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/host/library/engineInUse.sh
 . ../../host/library/engineInUse.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 : "${NAME:?}" "${OWNER:?}"

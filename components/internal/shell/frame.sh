@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Prints a script's output between a begin marker and an end marker, because a login shell may print
 # its own text before and after the output. frame.ts defines the same markers and strips them.
 dockernet_frame_begin='<dockernet:1>'

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Completes PATH. The PATH of sudo may lack /usr/local, as on Enterprise Linux, and the PATH of a
 # login may lack the programs for root. The host's own order comes first. A script may include this
 # file more than once.

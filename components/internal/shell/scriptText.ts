@@ -1,13 +1,10 @@
 import { readFileSync } from "node:fs";
 import { quote } from "../util/quote.ts";
 
-/** Matches a line that includes another shell file, along with any shellcheck directive above. */
-const INCLUDE = /^(?:# shellcheck source=\S+\n)?\. (\.{1,2}\/\S+)$/gm;
-/**
- * Matches the shellcheck directive that starts every .sh file. The directive is stripped when files
- * are combined into one script.
- */
-const SHELL = /^# shellcheck shell=sh\n/;
+/** Matches a line that includes another shell file. */
+const INCLUDE = /^\. (\.{1,2}\/\S+)$/gm;
+/** Tells ShellCheck a file's folder. Without this line, a moved file leaves a script's text alone. */
+const SOURCE_PATH = /^# shellcheck source-path=.*\n/;
 
 /**
  * Redefines `echo` to print any value unchanged. The built-in `echo` of some shells, such as dash,
@@ -19,7 +16,7 @@ function included(script: URL, seen = new Set<string>()): string {
   if (seen.has(script.href)) return "";
   seen.add(script.href);
   return readFileSync(script, "utf8")
-    .replace(SHELL, "")
+    .replace(SOURCE_PATH, "")
     .replaceAll(INCLUDE, (_, path: string) => included(new URL(path, script), seen).trimEnd());
 }
 

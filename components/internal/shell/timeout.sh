@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # A fallback for timeout(1) on the workstation. macOS has no timeout. BusyBox's timeout, which lacks
 # --foreground, does not kill a command's child processes, so a timed-out script would not be
 # undone.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The shell at the host's end of a session (connection.ts). That shell reads calls of `ask` from
 # standard input, runs the questions in parallel, and prints lines of the form `MARK NUMBER KIND TEXT`.
 # Each line is one write of less than 512 bytes, so parallel answers cannot interleave (pipe(7)).

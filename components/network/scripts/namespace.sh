@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/network/scripts
 # Creates a network namespace with its loopback interface up (ip-netns(8)). The owner mark is stored
 # as the alias of the loopback interface, so the mark lasts exactly as long as the namespace.
 #
@@ -9,11 +9,8 @@
 # Variables:
 #   NAME   the namespace's name
 #   OWNER  the owner mark, as project/stack
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/interfaces.sh
 . ../../host/library/interfaces.sh
-# shellcheck source=components/host/library/owned.sh
 . ../../host/library/owned.sh
 
 SUBJECT="network namespace ${NAME-}"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/network/scripts
 # Checks that names, subnets and ports are free on a Docker engine and on the engine's host.
 #
 # Verbs, in addition to the standard verbs of verbs.sh:
@@ -18,9 +18,7 @@
 #   PULUMI_COMMAND_STDOUT  for the standard verbs: the SETTINGS of the previous update
 #   LOOK_SEC               for obstacles, optional: timeout of one engine request, in seconds
 # shellcheck disable=SC2016 # templates of docker and programs of awk have variables of their own
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/interfaces.sh
 . ../../host/library/interfaces.sh
 
 SUBJECT="environment ${OWNER:?}"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/network/scripts
 # Creates a veth pair between two network namespaces (veth(4)). The two ends are called A and B.
 #
 # Variables:
@@ -8,9 +8,7 @@
 #   NETWORK                   the subnet of both addresses
 #   MTU                       the MTU of both ends, in bytes
 #   OWNER                     the owner mark (project/stack), stored as the alias of both ends
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/interfaces.sh
 . ../../host/library/interfaces.sh
 
 SUBJECT="veth pair ${A_NAME:?}, ${B_NAME:?}"

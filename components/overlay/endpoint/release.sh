@@ -1,13 +1,11 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/endpoint
 # When Pulumi deletes this script's resource, disconnects the containers with a given label from a
 # Docker network, one at a time.
 #
 # Variables:
 #   NETWORK  name of the network
 #   LABEL    label of the containers to disconnect, as key=value
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
 
 SUBJECT="containers of network ${NETWORK:?}"

@@ -1,11 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # The read-only checks of engine.sh, which describes the variables. The verb look calls
 # check_engine, check_store and check_settings by name.
-# shellcheck source=components/overlay/engine/daemon.sh
 . ./daemon.sh
-# shellcheck source=components/overlay/engine/registration.sh
 . ./registration.sh
-# shellcheck source=components/overlay/engine/restart.sh
 . ./restart.sh
 
 check_engine() {

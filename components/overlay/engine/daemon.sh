@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Inspects the program dockerd that the command line of an engine's unit names. An upgrade of Docker
 # may have replaced or moved that program.
 

@@ -1,10 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Writes and reads the systemd drop-in of engine.sh, which describes the variables, and installs the
 # two scripts that the drop-in runs. Any change to the drop-in's text, apart from its comments,
 # restarts the engine at the next update.
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/overlay/engine/registration.sh
 . ./registration.sh
 
 # Installs dockerd's wrapper (launch.sh) and its post-start script (started.sh). Both take effect at

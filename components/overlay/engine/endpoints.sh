@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Releases stale endpoints: endpoints in the cluster store that belong to no container. No container
 # can have the name or address of such an endpoint again (`endpoint with name … already exists in
 # network …`).
@@ -12,11 +12,8 @@
 #   ADDRESSES  the addresses of all live engines; if empty, the endpoints of other engines are kept
 #
 # In every function, an empty NETWORK_ID selects all networks.
-# shellcheck source=components/etcd/scripts/etcdctl.sh
 . ../../etcd/scripts/etcdctl.sh
-# shellcheck source=components/host/library/shown.sh
 . ../../host/library/shown.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 # Sets STORE and ADDRESS, for a script that does not get them as inputs. Both are empty if the

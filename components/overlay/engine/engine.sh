@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Configures this host's Docker engine to store its networks in an etcd cluster, by adding a systemd
 # drop-in to docker.service.
 #
@@ -17,29 +17,17 @@
 #   LISTEN                additional sockets for the engine to listen on; may be empty
 #   OWNER                 project/stack. down also reads OWNER, and removes any owner's
 #                         configuration if OWNER is unset
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/look.sh
 . ../../host/library/look.sh
-# shellcheck source=components/host/library/owned.sh
 . ../../host/library/owned.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/etcd/scripts/etcdctl.sh
 . ../../etcd/scripts/etcdctl.sh
-# shellcheck source=components/overlay/engine/checks.sh
 . ./checks.sh
-# shellcheck source=components/overlay/engine/dropIn.sh
 . ./dropIn.sh
-# shellcheck source=components/overlay/engine/gossipGroups.sh
 . ./gossipGroups.sh
-# shellcheck source=components/overlay/engine/gwbridge.sh
 . ./gwbridge.sh
-# shellcheck source=components/overlay/engine/registration.sh
 . ./registration.sh
-# shellcheck source=components/overlay/engine/restart.sh
 . ./restart.sh
-# shellcheck source=components/overlay/engine/unrestored.sh
 . ./unrestored.sh
 
 SUBJECT="cluster store of this host's Docker engine"

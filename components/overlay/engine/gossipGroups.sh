@@ -1,14 +1,11 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Makes a restarted engine gossip with all other engines; gossip.sh explains how engines split into
 # groups. engine.sh describes the variables.
 #
 # A failure of these functions rolls the new configuration back, and they run without `set -e`. So
 # if the groups cannot be determined, they leave the engine as it is and succeed.
-# shellcheck source=components/host/library/gossip.sh
 . ../../host/library/gossip.sh
-# shellcheck source=components/overlay/engine/registration.sh
 . ./registration.sh
-# shellcheck source=components/overlay/engine/restart.sh
 . ./restart.sh
 
 # Restarts the engine if its gossip name may conflict after the host's address has changed. The

@@ -1,15 +1,12 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Manages the network docker_gwbridge. Docker creates this network for a swarm, or for the first
 # container on a multi-host network, and never removes the network again.
 #
 # Variables:
 #   STATE  folder on the host that stores the ids of the Docker networks that predate dockernet
 #   PEERS  addresses of other hosts, which docker_gwbridge must not make unreachable (subnets.sh)
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/host/docker/subnets.sh
 . ../../host/docker/subnets.sh
 
 # This file holds the id of a docker_gwbridge that dockernet is responsible for but could not

@@ -1,11 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Starts a Docker engine that has a cluster store. engine.sh installs this script on the host, and
 # puts it in front of dockerd's command line in ExecStart. So the arguments are that command line.
 #
 # The script runs without `set -e`, because the engine must start even if a step fails.
-# shellcheck source=components/overlay/engine/daemon.sh
 . ./daemon.sh
-# shellcheck source=components/overlay/engine/unrestored.sh
 . ./unrestored.sh
 
 launch_engine() {

@@ -1,11 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Reads and deletes the engines' registrations in etcd. An engine with a cluster store keeps a key
 # /docker/nodes/ADDRESS:PORT there. engine.sh describes the variables.
-# shellcheck source=components/etcd/scripts/etcdctl.sh
 . ../../etcd/scripts/etcdctl.sh
-# shellcheck source=components/host/library/shown.sh
 . ../../host/library/shown.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 print_store_url() { echo "etcd://${ENDPOINT#*://}"; }

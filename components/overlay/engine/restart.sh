@@ -1,13 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Restarts this host's Docker engine while its containers keep running, which needs live-restore.
 # The setting is added to daemon.json for the restart, and the file is then restored byte for byte.
 #
 # Callers test the result of restart_engine, so the functions of this file run without `set -e`.
-# shellcheck source=components/host/library/engineRestart.sh
 . ../../host/library/engineRestart.sh
-# shellcheck source=components/host/library/shown.sh
 . ../../host/library/shown.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 # While the file is changed, its backup is $CONFIG.dockernet.

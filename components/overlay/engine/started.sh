@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Repairs containers and endpoints after each start of an engine with a cluster store. engine.sh
 # installs this script on the host, as the unit's ExecStartPost. After a crash of the host, or a
 # stop during which etcd lost its quorum, the engine or the store still lists endpoints of
@@ -8,9 +8,7 @@
 #
 # Variable:
 #   INVOCATION_ID  systemd's id of this start of the unit
-# shellcheck source=components/overlay/engine/endpoints.sh
 . ./endpoints.sh
-# shellcheck source=components/overlay/engine/unrestored.sh
 . ./unrestored.sh
 
 # The engine logs this about a stale endpoint in the store, and never removes that endpoint.

@@ -1,9 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Detects stray threads: dockerd threads that are stuck in a deleted network namespace. When the
 # last container of an overlay network on a host stops, Docker before 23.0 leaves the thread that
 # watched the network in the network's namespace. Any code that later runs on that thread has no
 # connectivity (https://github.com/moby/libnetwork/issues/1838).
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 # print_stray_thread_count PID: prints 0 also if the dockerd process PID cannot be inspected.

@@ -1,11 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/engine
 # Detects that the Docker engine has failed to restore its overlay endpoints. That happens after a
 # crash, when the engine still lists endpoints whose network namespaces are gone. The engine then
 # attaches no container to those networks. It removes only the first of these endpoints, and fails
 # on the others at every start, until launch.sh has made it drop them all.
-# shellcheck source=components/host/library/journal.sh
 . ../../host/library/journal.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 UNRESTORED_MESSAGE="Failure during overlay endpoints restore"

@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/network
 # Prints the MTU of the interface through which this host's engine reaches the other engines, or
 # `unknown`.
 #
 # Variable:
 #   JOINED  unused here; its value makes Pulumi delay this script until the engine advertises an
 #           address to the cluster store
-# shellcheck source=components/overlay/network/mtu.sh
 . ./mtu.sh
 
 check() { :; }

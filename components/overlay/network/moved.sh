@@ -1,15 +1,12 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/network
 # Repairs an overlay network after a host's address has changed.
 #
 # Variables:
 #   NAME       name of the overlay network
 #   STORE      URL of the engine's cluster store
 #   ADDRESSES  the addresses of all live engines; if empty, nothing is repaired
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/overlay/engine/endpoints.sh
 . ../engine/endpoints.sh
-# shellcheck source=components/overlay/network/settled.sh
 . ./settled.sh
 
 # restart_containers_if_host_has_moved NETWORK_ID: restarts nothing unless this host sends to a

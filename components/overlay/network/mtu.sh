@@ -1,13 +1,11 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/network
 # Determines the MTU between the hosts of an overlay network. Docker assumes 1500 and gives
 # containers 50 bytes less, to leave room for VXLAN.
 #
 # Variables of print_mtu_option:
 #   MTU         the MTU that the user configured; may be empty
 #   OTHER_MTUS  the MTUs of the other hosts, each a number or `unknown`; may be empty
-# shellcheck source=components/host/library/shown.sh
 . ../../host/library/shown.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 # Prints the MTU option for `docker network create`: the configured MTU, or else the smallest host

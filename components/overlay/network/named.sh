@@ -1,12 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/network
 # Inspects, creates and removes the Docker network NAME on this host's engine.
 #
 # Variables:
 #   NAME    name of the network
 #   LABELS  the network's expected labels, one per line
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/overlay/network/mtu.sh
 . ./mtu.sh
 
 # inspect_network FORMAT: prints the output of `docker network inspect --format FORMAT`, or nothing

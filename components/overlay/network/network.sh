@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/network
 # Creates and removes an overlay network in the cluster store (etcd) of this host's engine, and
 # prints the network's id. This script runs on the first engine. The other engines read the network
 # from the store, and run visible.sh.
@@ -17,19 +17,12 @@
 #   ADDRESSES   the addresses of all live engines; if empty, no host counts as gone or moved
 #   MTU         the MTU that the user configured; if empty, the smallest MTU of the hosts is used
 #   OTHER_MTUS  the MTUs of the other hosts; may be empty
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/shown.sh
 . ../../host/library/shown.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/overlay/engine/endpoints.sh
 . ../engine/endpoints.sh
-# shellcheck source=components/overlay/network/named.sh
 . ./named.sh
-# shellcheck source=components/overlay/network/settled.sh
 . ./settled.sh
-# shellcheck source=components/overlay/network/moved.sh
 . ./moved.sh
 
 SUBJECT="overlay network ${NAME:?}"

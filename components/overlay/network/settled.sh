@@ -1,15 +1,12 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/network
 # Restarts this host's engine if a dockerd thread is stuck in a deleted network namespace, before
 # containers rejoin the overlay network. With a stuck thread, the engine may fail to resolve
 # container names or to reach its cluster store.
 #
 # Variable:
 #   NAME  name of the overlay network
-# shellcheck source=components/host/library/gossip.sh
 . ../../host/library/gossip.sh
-# shellcheck source=components/overlay/engine/restart.sh
 . ../engine/restart.sh
-# shellcheck source=components/overlay/engine/strays.sh
 . ../engine/strays.sh
 
 restart_engine_if_thread_is_stuck() {

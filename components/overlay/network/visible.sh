@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/overlay/network
 # Waits until an overlay network that network.sh has created on another engine is visible on this
 # host's engine, and prints the network's id. Makes the same repairs on this host as network.sh.
 #
@@ -8,13 +8,9 @@
 #   STORE      URL of the engine's cluster store
 #   ADDRESS    the address that this engine advertises; if empty, no endpoints are released
 #   ADDRESSES  the addresses of all live engines; if empty, no host counts as gone or moved
-# shellcheck source=components/host/library/shown.sh
 . ../../host/library/shown.sh
-# shellcheck source=components/overlay/engine/endpoints.sh
 . ../engine/endpoints.sh
-# shellcheck source=components/overlay/network/settled.sh
 . ./settled.sh
-# shellcheck source=components/overlay/network/moved.sh
 . ./moved.sh
 
 check() { :; }

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Functions that wait until a practice node is ready. A node is ready when its sshd presents the
 # expected host key and accepts the user's key, and its engine responds.
 #

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/practice/node
 # Starts a practice node if it is not running, and waits until the node is ready (answers.sh). Then
 # prints the version of the node's engine, and the id of the disk that holds etcd's data.
 #
@@ -7,11 +7,8 @@
 #   ID         the container's id; a recreated container has a new id, which reruns this script
 #   WITHIN     the time limit for the node to become ready, in seconds
 #   TO_VOLUME  the text of toVolume.sh, which is run inside the node
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/practice/node/answers.sh
 . ./answers.sh
 
 NODE=${CONTAINER:?}

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Runs in a practice node, and prints the id of the disk that has etcd's data. A node of an early image has that data in its container:
 # it is moved to the volume first, to where the entrypoint of a later image looks for it. Variable: DISK, the id of such a disk. It
 # must be that of the container, by which the cluster has known it so far (lib/etcdRoster.ts).

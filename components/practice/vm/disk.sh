@@ -1,17 +1,13 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/practice/vm
 # Creates the base disk of virtual machines from a Docker image. The disk is stored in this user's
 # cache, along with the image's kernel and initial RAM disk. `up` prints `kvm` (KVM works) or `tcg`
 # (software emulation), followed by the disk's folder.
 #
 # Variables:
 #   IMAGE  the image's id on this host's engine
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/practice/vm/machines.sh
 . ./machines.sh
-# shellcheck source=components/practice/vm/qemu.sh
 . ./qemu.sh
-# shellcheck source=components/practice/vm/kvm.sh
 . ./kvm.sh
 
 SUBJECT="disk of virtual machines"

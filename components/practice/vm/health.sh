@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Determines the state of a virtual machine on this host. Include machines.sh before this file.
 #
 # Variables:

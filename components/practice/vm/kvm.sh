@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Tests whether KVM works on this host. Include machines.sh before this file.
 
 # has_kvm KERNEL: succeeds if the kernel boots with KVM on this host. Testing /dev/kvm is not

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Finds the files and processes of this host's virtual machines.
 #
 # Variables:

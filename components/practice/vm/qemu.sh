@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Checks that this host can run virtual machines. Include prelude.sh and machines.sh before this
 # file.
 

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/practice/vm
 # Waits until a virtual machine is ready (answers.sh), and prints the version of the VM's engine. If
 # the VM is not running, for example after this host rebooted, the VM is first started from its
 # existing disk.
@@ -10,15 +10,10 @@
 #   WITHIN           the time limit for the VM to become ready with KVM, in seconds
 #   EMULATED_WITHIN  the time limit in software emulation, in seconds
 #   ID               the VM's resource id; a recreated VM has a new id, which reruns this script
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/practice/vm/machines.sh
 . ./machines.sh
-# shellcheck source=components/practice/vm/health.sh
 . ./health.sh
-# shellcheck source=components/practice/vm/supervisor.sh
 . ./supervisor.sh
-# shellcheck source=components/practice/node/answers.sh
 . ../node/answers.sh
 
 NODE=${NAME:?}

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Functions that start and stop a virtual machine. Each VM has a supervisor, a script that connects
 # the VM's interface to the LAN's bridge, runs QEMU, and restarts QEMU whenever it exits. On a host
 # with systemd, the supervisor is a service that starts at boot. On other hosts, the supervisor runs

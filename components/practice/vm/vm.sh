@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/practice/vm
 # Runs a virtual machine with QEMU on this host, attached to the bridge of a Docker network. A VM
 # that exits is started again from its existing disk, and a VM whose settings change is restarted.
 # In addition to the verbs of verbs.sh, the verb `owned` lists the marked VMs (see owned.sh), and
@@ -19,19 +19,12 @@
 #   HOST_KEY        the private host key of the VM's sshd
 #   AUTHORIZED_KEY  the public SSH key that may log in to the VM
 #   ACCELERATION    `kvm`, or `tcg` for software emulation
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/interfaces.sh
 . ../../host/library/interfaces.sh
-# shellcheck source=components/host/library/owned.sh
 . ../../host/library/owned.sh
-# shellcheck source=components/practice/vm/machines.sh
 . ./machines.sh
-# shellcheck source=components/practice/vm/qemu.sh
 . ./qemu.sh
-# shellcheck source=components/practice/vm/health.sh
 . ./health.sh
-# shellcheck source=components/practice/vm/supervisor.sh
 . ./supervisor.sh
 
 TRANSLATED_MIB=256 # cache of translated code; default up to 1 GiB, in addition to the memory of the machine

@@ -1,12 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Prints two lines: this host's IPv4 addresses, and the engine's two addresses in its swarm. The
 # second line is `none` without a swarm, and `unknown` if the engine does not answer. A third line
 # follows if a setting keeps the engine out of a swarm.
-# shellcheck source=components/host/library/advertised.sh
 . ../../host/library/advertised.sh
-# shellcheck source=components/host/machines/addresses.sh
 . ../../host/machines/addresses.sh
-# shellcheck source=components/swarm/cluster/excluded.sh
 . ./excluded.sh
 
 dockernet_list_addresses | sort -u | paste -sd ' ' -

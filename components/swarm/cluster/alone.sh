@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Functions for the managers of a swarm that has lost its quorum for good. Each prints
 # `copy FOLDER`, the location of a backup of the manager's old data.
 #   become_only_manager  makes this manager the only manager, and keeps the services and networks
@@ -6,11 +6,8 @@
 #
 # Variables:
 #   ADDRESS, DATA_ADDRESS  as in node.sh
-# shellcheck source=components/swarm/cluster/membership.sh
 . ./membership.sh
-# shellcheck source=components/swarm/cluster/dockerService.sh
 . ./dockerService.sh
-# shellcheck source=components/container/watch/repair.sh
 . ../../container/watch/repair.sh
 
 become_only_manager() {

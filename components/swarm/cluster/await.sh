@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # await SEC COMMAND...: retries the command until it succeeds, and fails after SEC seconds. Exits
 # the script if the clock cannot be read, because a caller may take a timeout for a finding.
 await() {

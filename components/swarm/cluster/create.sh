@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The steps of a swarm's first manager, which creates the swarm and hands out the join token.
 # node.sh includes this file after membership.sh, and describes the variables.
 

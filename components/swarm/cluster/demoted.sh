@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Waits until a demoted swarm node has replaced its manager certificate with a worker certificate.
 # The node keeps the manager certificate for some seconds after the managers list it as demoted. If
 # the managers are unreachable in that window, the node rejoins them as a manager and then stops,
@@ -8,11 +8,8 @@
 #   ROLE     the swarm node's intended role, manager or worker
 #   REPAIRS  how often roles.sh has run to repair drift; a change makes this script run again
 #   WITHIN   how many seconds to wait for the worker certificate
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/swarm/cluster/await.sh
 . ./await.sh
-# shellcheck source=components/swarm/cluster/info.sh
 . ./info.sh
 
 SUBJECT="Swarm mode of this host's Docker engine"

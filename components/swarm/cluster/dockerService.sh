@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Succeeds if systemd runs this host's Docker engine as docker.service. False on a host without
 # systemd. Exits the script if the host has systemd, and systemd does not answer.
 is_engine_run_by_systemd() {

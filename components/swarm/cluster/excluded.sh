@@ -1,9 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Finds the settings with which an engine refuses Swarm mode (IsSwarmCompatible in dockerd's
 # source).
-# shellcheck source=components/swarm/cluster/info.sh
 . ./info.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 # Prints the setting that excludes Swarm mode, with a fix, or nothing if there is no such setting.

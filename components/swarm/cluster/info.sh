@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Reads facts about this host's engine from `docker info`. Newer versions of that command exit with
 # 0 even if the engine does not respond, and then print empty values.
 

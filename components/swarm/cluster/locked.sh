@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # A manager with autolock has the swarm state `locked` after each start of its engine. The swarm's
 # data is intact, so no advice for this state may be to leave the swarm.
 

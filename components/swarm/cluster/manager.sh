@@ -1,9 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Functions with which scripts call the Docker API of a swarm node. They use curl because the docker
 # command starts many times slower, and takes CPU time from tasks that are starting.
-# shellcheck source=components/swarm/cluster/await.sh
 . ./await.sh
-# shellcheck source=components/swarm/cluster/locked.sh
 . ./locked.sh
 
 check_swarm_managers_answer() { is_in_swarm || refuse "this host is not in a swarm"; }

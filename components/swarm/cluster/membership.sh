@@ -1,24 +1,16 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Functions with which this host's engine enters and leaves a swarm. node.sh describes the input
 # variables. `lab recover` calls the function leave_swarm.
 #
 # The variable swarm_state is the engine's state in its swarm: inactive (in no swarm), pending,
 # active, locked or error. The functions that set the variable say so.
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/shown.sh
 . ../../host/library/shown.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
-# shellcheck source=components/overlay/engine/gwbridge.sh
 . ../../overlay/engine/gwbridge.sh
-# shellcheck source=components/swarm/cluster/info.sh
 . ./info.sh
-# shellcheck source=components/swarm/cluster/excluded.sh
 . ./excluded.sh
-# shellcheck source=components/swarm/cluster/manager.sh
 . ./manager.sh
-# shellcheck source=components/swarm/cluster/stuckGossip.sh
 . ./stuckGossip.sh
 
 SUBJECT="Swarm mode of this host's Docker engine"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Makes this host's Docker engine a node of a swarm. The first manager creates the swarm, and the
 # other nodes join that manager. `up` prints the line `node ID`, and on the first manager also the
 # lines `cluster ID` and `token TOKEN`.
@@ -28,17 +28,11 @@
 #   CLUSTER       the id of the swarm to join
 #   TOKEN         the join token
 #   REMOVED       the id of this engine's node, if the managers have removed that node; may be empty
-# shellcheck source=components/swarm/cluster/membership.sh
 . ./membership.sh
-# shellcheck source=components/swarm/cluster/create.sh
 . ./create.sh
-# shellcheck source=components/host/library/look.sh
 . ../../host/library/look.sh
-# shellcheck source=components/host/library/owned.sh
 . ../../host/library/owned.sh
-# shellcheck source=components/swarm/cluster/reattachUnit.sh
 . ./reattachUnit.sh
-# shellcheck source=components/swarm/cluster/users.sh
 . ./users.sh
 
 check() {

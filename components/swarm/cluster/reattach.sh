@@ -1,10 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Runs after each start of an engine in a swarm (reattachUnit.sh). The engine tries only once, for
 # 20 s, to attach a container with a restart policy to the swarm's networks. This script starts the
 # containers for which that attempt has failed (docs/internals/design.md).
 #
 # The arguments are filters for docker ps.
-# shellcheck source=components/internal/shell/path.sh
 . ../../internal/shell/path.sh
 
 # The engine's error if the managers did not take its request.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Installs and removes a systemd unit that runs reattach.sh after each start of the Docker engine.
 # Installing the unit does not restart the engine.
 #
@@ -7,7 +7,6 @@
 #                    attach to a swarm network
 #   COMPOSE_PROJECT  if set, the unit starts only this project's containers, and only on a host that
 #                    lacks the unit for all containers
-# shellcheck source=components/swarm/cluster/dockerService.sh
 . ./dockerService.sh
 
 REATTACH_NAME=dockernet-swarm-reattach

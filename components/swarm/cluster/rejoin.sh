@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Lets the engine of a swarm's first manager join through another manager. node.sh then finds the
 # engine in the swarm, and creates no swarm. An engine that is in a swarm stays as it is.
 # `lab recover` calls the function rejoin_swarm.
@@ -7,7 +7,6 @@
 #   JOIN    the address of the other manager
 #   TOKEN   the join token for managers
 #   ADDRESS, DATA_ADDRESS, OWNER, PEERS  as in node.sh
-# shellcheck source=components/swarm/cluster/membership.sh
 . ./membership.sh
 
 check() {

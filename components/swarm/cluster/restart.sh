@@ -1,10 +1,7 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Restarts the engine of a swarm node. The including script must include prelude.sh.
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/host/library/engineRestart.sh
 . ../../host/library/engineRestart.sh
-# shellcheck source=components/swarm/cluster/dockerService.sh
 . ./dockerService.sh
 
 # restart_with_containers REASON: the containers stop, because live-restore excludes Swarm mode.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Sets the role, availability and labels of each node of a swarm. The script runs on a manager.
 # Nodes that are no longer listed in NODES are drained, demoted and removed. Nodes are changed one
 # at a time, so that the changes never cost the managers their quorum.
@@ -9,15 +9,10 @@
 #   CLUSTER  the id of the swarm
 #   WITHIN   how many seconds to wait for a node to become ready, and for the tasks of a removed
 #            node to move
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/swarm/cluster/await.sh
 . ./await.sh
-# shellcheck source=components/swarm/cluster/locked.sh
 . ./locked.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 SUBJECT="swarm ${CLUSTER:?}"

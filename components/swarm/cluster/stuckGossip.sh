@@ -1,14 +1,11 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/cluster
 # Restarts an engine whose gossip is stuck in a former swarm. A leaving engine before Docker 28.3
 # waits one second to tell its peers. If that fails, as when the last peer leaves at the same time,
 # the engine keeps port 7946 until the engine restarts (clusterLeave in libnetwork's networkdb).
 # Such an engine joins the next swarm without an error, but its containers never reach other hosts.
 # The including script must include prelude.sh.
-# shellcheck source=components/swarm/cluster/restart.sh
 . ./restart.sh
-# shellcheck source=components/host/library/gossip.sh
 . ../../host/library/gossip.sh
-# shellcheck source=components/swarm/cluster/await.sh
 . ./await.sh
 
 # An engine that has just left its swarm may need 6 s to end its gossip.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Keeps a node in its swarm while others use the swarm. node.sh includes this file, and describes
 # the variables.
 

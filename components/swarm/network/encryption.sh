@@ -1,9 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/network
 # Checks that this host's kernel supports encrypted overlay networks.
 #
 # Variables:
 #   ENCRYPTED  true if the overlay network encrypts packets between hosts, otherwise false
-# shellcheck source=components/host/library/kernelModule.sh
 . ../../host/library/kernelModule.sh
 
 # require_encryption: exits with an error if the network is encrypted and the kernel lacks ESP.

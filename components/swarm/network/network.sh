@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/network
 # Creates an overlay network in a swarm, and prints its id. The script runs on a manager.
 #
 # Variables:
@@ -11,13 +11,9 @@
 #   OTHER_MTUS  the MTUs of the other hosts; may be empty
 #   LABELS      the network's labels, one per line
 #   CLUSTER     the id of the swarm
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/overlay/network/named.sh
 . ../../overlay/network/named.sh
-# shellcheck source=components/swarm/network/encryption.sh
 . ./encryption.sh
-# shellcheck source=components/swarm/cluster/manager.sh
 . ../cluster/manager.sh
 
 SUBJECT="swarm network ${NAME:?}"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/network
 # Waits until a container on this host can join a swarm network. The script tests this by running a
 # container, because a worker's engine lists the network only while a container is attached.
 #
@@ -7,9 +7,7 @@
 #   ID         the network's id, which the script prints on success
 #   ENCRYPTED  true or false
 #   IMAGE      an image on this host that contains the command `true`; if empty, no container runs
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/swarm/network/encryption.sh
 . ./encryption.sh
 
 SUBJECT="swarm network ${NAME:?}"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/service
 # Creates and removes the secrets and configs of a swarm service.
 #
 # Variables:
@@ -9,11 +9,8 @@
 #   FILES  one line per secret or config: the kind, the name, and the body of the API request that
 #          creates it. The body is `-` for an existing secret or config that the service does not
 #          own. May be empty.
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../host/library/engineObjects.sh
-# shellcheck source=components/swarm/cluster/manager.sh
 . ../cluster/manager.sh
-# shellcheck source=components/host/library/text.sh
 . ../../host/library/text.sh
 
 # for_each_file FUNCTION: calls FUNCTION with the kind, name and request body of each secret and

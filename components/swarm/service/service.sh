@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/swarm/service
 # Creates or updates a swarm service. The script runs on a manager and uses the Docker API, which
 # accepts a whole service as one JSON value. up prints the id of the service, and a checksum of its
 # specification.
@@ -12,11 +12,8 @@
 #   WITHIN   how many seconds to wait for all tasks to become ready
 #   STAY     how many seconds the tasks must stay up; empty for a job, whose tasks exit
 #   DELAY    the delay after each task of a rolling update, in seconds; extends WITHIN
-# shellcheck source=components/host/library/prelude.sh
 . ../../host/library/prelude.sh
-# shellcheck source=components/swarm/service/files.sh
 . ./files.sh
-# shellcheck source=components/swarm/service/tasks.sh
 . ./tasks.sh
 
 SUBJECT="swarm service ${NAME:?}"

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Waits for the tasks of a swarm service. Part of service.sh. A query that fails during the wait
 # counts as "not ready yet", and is repeated.
 

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The functions on_host, in_root and by_exec each print the beginning of a file. The output is `<`,
 # the file's text, `>` and the reader's exit code. The markers preserve blank lines at the start and
 # end of the text. The script changes nothing on the host. Variables:

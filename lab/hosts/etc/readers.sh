@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Tells which users run in a container, and what they may read. The script changes nothing.
 
 # credentials ID PID: prints `UID GID CAPABILITIES GROUPS` for each kind of process in a container,

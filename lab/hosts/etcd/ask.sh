@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/hosts/etcd
 # Read-only queries that run on an etcd member's host. Requests to etcd use the member's TLS
 # certificates if the member has any. Functions:
 #   ask_member SEC URL   Prints etcd's response to a request, waiting up to SEC seconds. A URL that
@@ -8,9 +8,7 @@
 #   certificates         Prints a line for each certificate that etcd or the Docker engine uses: the
 #                        user (`etcd` or `engine`), the certificate and its CA bundle in base64, and
 #                        the host's current time.
-# shellcheck source=components/etcd/scripts/data.sh
 . ../../../components/etcd/scripts/data.sh
-# shellcheck source=components/etcd/scripts/http.sh
 . ../../../components/etcd/scripts/http.sh
 
 ask_member() {

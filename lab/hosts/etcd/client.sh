@@ -1,11 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/hosts/etcd
 # Shared etcd client functions for the scripts that the `lab` command runs on an etcd member's host.
 # The functions call etcdctl and etcd's HTTP API, with the member's TLS certificates if the member
 # has any. Variables:
 #   NAME  the name of the etcd member on this host
-# shellcheck source=components/etcd/scripts/storage.sh
 . ../../../components/etcd/scripts/storage.sh
-# shellcheck source=components/etcd/scripts/http.sh
 . ../../../components/etcd/scripts/http.sh
 
 SUBJECT="etcd member $NAME"

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/hosts/etcd
 # Diagnoses and fixes problems that stop the etcd member on this host from writing. Functions:
 #   room      Prints the facts listed below and changes nothing.
 #   compact   Drops old revisions of v3 keys in the whole cluster.
@@ -12,9 +12,7 @@
 # Variables:
 #   NAME   the name of the etcd member on this host
 #   PEERS  one "NAME CLIENT_URL" line for each member of the cluster (only for `room`)
-# shellcheck source=lab/hosts/etcd/client.sh
 . ./client.sh
-# shellcheck source=components/etcd/scripts/health.sh
 . ../../../components/etcd/scripts/health.sh
 
 # Prints nothing if the member does not respond.

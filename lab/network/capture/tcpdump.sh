@@ -1,5 +1,4 @@
-# shellcheck shell=sh
-# shellcheck source=components/internal/shell/path.sh
+# shellcheck source-path=lab/network/capture
 . ../../../components/internal/shell/path.sh
 
 # capture COMMAND...: runs COMMAND for as long as a heartbeat line arrives on standard input at

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/backup
 # Copies the data of the etcd member NAME on this host, and verifies the copy by starting a scratch
 # member (a temporary, isolated etcd) from it. The script removes every file that it creates.
 #
@@ -18,7 +18,6 @@
 #   MAX_BYTES  the maximum size of the copy
 #   QUORUM     yes if the member has a quorum. If no, the member's files are copied directly, and
 #              the keys are listed from the temporary etcd that replays the copied log
-# shellcheck source=lab/operate/backup/scratch.sh
 . ./scratch.sh
 
 end() {

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/backup
 # Replaces the data of the etcd member NAME on this host with a backup. Members of the restored
 # cluster cannot mix with members of the old cluster, because `etcdctl backup` gave the backup a new
 # cluster id.
@@ -27,7 +27,6 @@
 #   JOINER   for `add`: the name of the joining member
 #   PEER     for `add`: the peer URL of the joining member
 #   INITIAL  for `join`: the value of --initial-cluster, as printed by `add`
-# shellcheck source=lab/hosts/etcd/client.sh
 . ../../hosts/etcd/client.sh
 
 PID_FILE=/run/$UNIT.pid

@@ -1,8 +1,6 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/backup
 # Runs a scratch member: a temporary, isolated etcd on a copy of the data of the member NAME.
-# shellcheck source=lab/hosts/etcd/client.sh
 . ../../hosts/etcd/client.sh
-# shellcheck source=components/etcd/scripts/isolated.sh
 . ../../../components/etcd/scripts/isolated.sh
 
 SCRATCH_URL=$(print_scheme)://127.0.0.1:12379

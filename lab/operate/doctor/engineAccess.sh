@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/doctor
 # The verb `access` tests whether the SSH login's user can use the host's Docker engine without
 # sudo. The verb prints a line `KEY VALUE` for each fact, and changes nothing.
 #
 # Variables:
 #   SLOWNESS  the factor that extends the time limit of `docker version` on a slow host; default 1
 
-# shellcheck source=components/internal/shell/path.sh
 . ../../../components/internal/shell/path.sh
 
 access() {

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/doctor
 # The verb `installation` prints what the next `up` will do about the host's Docker engine: `repair`
 # the installation, install a `new` engine, or nothing (`none`). The verb changes nothing, and does
 # not need root.
@@ -6,7 +6,6 @@
 # Variables:
 #   OWNER  the mark that identifies this environment as an installation's owner: project/stack
 
-# shellcheck source=components/host/docker/engine.sh
 . ../../../components/host/docker/engine.sh
 
 installation() {

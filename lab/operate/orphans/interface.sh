@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/orphans
 # Removes an orphaned network interface from this host: one end of a veth pair (veth(4)), or the tap
 # interface of a virtual machine. In addition to the verbs of verbs.sh, the verb `owned` lists the
 # marked interfaces (see owned.sh), and takes no variables.
@@ -6,9 +6,7 @@
 # Variables:
 #   NAME   the interface's name
 #   OWNER  the owner mark (project/stack), which must match the interface's alias
-# shellcheck source=components/host/library/prelude.sh
 . ../../../components/host/library/prelude.sh
-# shellcheck source=components/host/library/interfaces.sh
 . ../../../components/host/library/interfaces.sh
 
 ours() {

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/orphans
 # Removes the receipts (receipt.sh) that an environment's scripts have left in one folder of this
 # host. In addition to the verbs of verbs.sh, the verb `owned` lists the folders with receipts, once
 # for each owner (see owned.sh), and takes no variables.
@@ -6,7 +6,6 @@
 # Variables:
 #   NAME   the folder
 #   OWNER  the owner mark (project/stack)
-# shellcheck source=components/host/library/owned.sh
 . ../../../components/host/library/owned.sh
 
 # is_own_receipt FILE: fails for the receipt of another user, and for a pattern without a match.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # look.ts appends this file to each script that has the verb `owned` (see owned.sh).
 
 # report_owned KIND: calls `owned`. If `owned` fails, prints a line with the word `failed`, KIND and

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=lab/operate/repair
 # Finds and removes stale network endpoints in the cluster store (etcd). An endpoint is left behind
 # if the host crashes, or if a container stops while etcd has no quorum. A container of the same
 # name then fails to start with `endpoint with name … already exists in network …`.
@@ -11,9 +11,7 @@
 #
 # Variables:
 #   SLOWNESS   The factor by which time limits are multiplied (default: 1).
-# shellcheck source=components/overlay/engine/endpoints.sh
 . ../../../components/overlay/engine/endpoints.sh
-# shellcheck source=components/overlay/engine/unrestored.sh
 . ../../../components/overlay/engine/unrestored.sh
 
 stale() {

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Helper functions for the scripts that apply and undo a drill's fault. Most of the functions test
 # whether an object still exists before a script changes the object. If a test itself cannot run,
 # the script exits with an error, and the drill's journal is kept so that the undo can be retried.

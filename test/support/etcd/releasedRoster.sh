@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # The script that wrote the rosters in released states. Tests compare
 # components/etcd/members/rosterRules.ts with it.
 #

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Builds the test network for `lab explain`: containers and namespaces that dockernet did not
 # create. The script runs in a world, which is an isolated engine from world.sh. The world's default
 # route ends in the namespace wan, so no probe leaves this machine.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Adds features of a real server to the isolated test network of fixture.sh: an engine that can
 # restart, a configurable DNS server, a real firewalld and a real ufw. All changes stay inside the
 # world's mount namespace (see world.sh).

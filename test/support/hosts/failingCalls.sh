@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Runs a host script while one of its program calls fails (see failingCalls.ts). A folder of shims
 # comes first on the script's PATH. A shim records its call, and then runs the real program or fails.
 #

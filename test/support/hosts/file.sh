@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # A host script that manages one text file, for the tests of HostScript.
 #
 # Variables:

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # A host script that builds a minimal image from the host's own sh and sleep, and prints the image's
 # id. Tests use the script on hosts that cannot reach a registry.
 #

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Shell functions that put a folder on a small tmpfs, so that a test can simulate a full disk.
 
 # shrink FOLDER KIB: moves the folder's content onto a tmpfs that has KIB kibibytes of free space.

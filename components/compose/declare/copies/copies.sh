@@ -1,16 +1,12 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/declare/copies
 # Keeps copies, on the engine's host, of the files that a Compose project mounts. Prints an id and
 # the folder of the copies. The id changes when lost copies are restored.
 #
 # Variables: those of manifest.sh and owners.sh, and
 #   CONTENTS   one line per line of FILES, with the file's content in Base64
-# shellcheck source=components/host/library/prelude.sh
 . ../../../host/library/prelude.sh
-# shellcheck source=components/host/library/engineObjects.sh
 . ../../../host/library/engineObjects.sh
-# shellcheck source=components/compose/declare/copies/manifest.sh
 . ./manifest.sh
-# shellcheck source=components/compose/declare/copies/owners.sh
 . ./owners.sh
 
 SUBJECT="files of $PROJECT"

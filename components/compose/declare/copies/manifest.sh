@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/declare/copies
 # Decides what to do with each file that a Compose project copies to this host. These functions only
 # read: the preview prints their decisions (review/survey.sh), and copies.sh carries them out.
 #
@@ -16,7 +16,6 @@
 #   wanted     the files of the last update
 #   mounts     the lines of MOUNTS, including the mounts that earlier updates had
 #   folders    the folders that dockernet has created in FOLDER
-# shellcheck source=components/host/library/text.sh
 . ../../../host/library/text.sh
 
 : "${PROJECT:?}" "${FOLDER=}" "${MOUNTS=}" "${HOST_DATA=}" "${FILES=}" "${EMPTY_FOLDERS=}"

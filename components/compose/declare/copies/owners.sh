@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Gives the copies of a Compose project's files to the users that the services run as. Part of
 # copies.sh.
 #

@@ -1,11 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/prove/expect
 # Runs the containers of a connection probe on one engine.
 #
 # Variables: BORROWED (see borrow.sh), and
 #   SLOWNESS  the factor for time limits
-# shellcheck source=components/internal/shell/path.sh
 . ../../../internal/shell/path.sh
-# shellcheck source=components/compose/prove/borrow.sh
 . ../borrow.sh
 
 # A service without a health check may still be starting.

@@ -1,10 +1,9 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/prove/overlay
 # Runs on one host of an overlay. A station is a temporary container on that overlay.
 #
 # Variables: those of temporary.sh, and
 #   NETWORK   the overlay's id
 # The caller defines `run_station`, and `connect ADDRESS`, which runs connect.sh in the station.
-# shellcheck source=components/compose/prove/temporary.sh
 . ../temporary.sh
 
 start() {

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Runs on the workstation. Starts a station on each host of an overlay, lets each station connect to
 # the earlier stations, and removes the stations.
 #

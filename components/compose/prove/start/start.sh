@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/compose/prove/start
 # Tries whether this host can start a container on the given networks. Prints the engine's error
 # otherwise.
 #
@@ -6,7 +6,6 @@
 #   OTHER_NETWORKS  the ids of the networks after the first network
 #   OVERLAYS        the ids of the overlays among all networks
 # The caller defines `create_container`, which creates the container on the first network.
-# shellcheck source=components/compose/prove/temporary.sh
 . ../temporary.sh
 
 # Only the start attaches a container to its networks.

@@ -1,11 +1,10 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/access/serials
 # The step NAME-token, which leaves a token on a VM. `confirm` runs when only the step's login or
 # text changes, and must not turn a new machine into the recorded machine.
 #
 # Variables:
 #   dockernet_token         the token of this machine
 #   dockernet_former_token  the token of the predecessor, which a VM from a snapshot has; may be empty
-# shellcheck source=components/host/machines/token.sh
 . ../../machines/token.sh
 set -eu
 

@@ -1,9 +1,8 @@
-# shellcheck shell=sh
+# shellcheck source-path=components/host/access/serials
 # Prints as `KEY VALUE` lines what tells this machine from a predecessor. Changes nothing.
 #   token STATE  whether the machine has the token in the variable TOKEN; left out if TOKEN is empty
 #   writable     this login can leave a token
 #   blank        the machine has no container, no volume and no file of dockernet
-# shellcheck source=components/host/machines/token.sh
 . ../../machines/token.sh
 
 is_blank() {

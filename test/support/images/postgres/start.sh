@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 set -eu
 if [ ! -e "$PGDATA/PG_VERSION" ]; then
   printf '%s\n' "${POSTGRES_PASSWORD:-unused}" | initdb --no-sync --pwfile=/dev/stdin

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Answers the requests of the etcd scripts from files (see fakeCluster.ts). The folder MEMBERS_AT
 # has a subfolder for each member that listens, and a file in that subfolder for each property.
 

@@ -28,6 +28,11 @@ const functionsOf = (text: string) =>
 const VERBS = "components/host/script/verbs.sh";
 /** The line that readScript puts at the top of every script. */
 const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
+const includesOf = (file: string) =>
+  [...textOf(file).matchAll(/^\. (\.\S+)$/gm)].map(([, path = ""]) => join(file, "..", path));
+const included = new Set(
+  globSync("{components,lab}/**/*.sh", { cwd: PROJECT }).flatMap(includesOf),
+);
 /** The shell scripts in components/ and lab/, except the scripts that other scripts include. */
 const scripts = ["components", "lab"]
   .flatMap((folder) =>
@@ -36,9 +41,7 @@ const scripts = ["components", "lab"]
     ),
   )
   .filter((file) => file.endsWith(".sh"))
-  .filter(
-    (file, _, all) => !all.some((each) => textOf(each).includes(`# shellcheck source=${file}\n`)),
-  )
+  .filter((file) => !included.has(file))
   .filter((file) => file !== VERBS);
 
 describe("shell scripts, as assembled for a host", () => {
@@ -51,14 +54,11 @@ describe("shell scripts, as assembled for a host", () => {
     sh(`${assignments(variables)}\n${readScript(script)}\n${call}\n`);
 
   it("have relative includes inlined recursively, and the includes' shellcheck directives removed", () => {
-    file("inner.sh", "# shellcheck shell=sh\ninner() { :; }\n\n");
-    file(
-      "outer.sh",
-      "# shellcheck shell=sh\n# shellcheck source=any/inner.sh\n. ./inner.sh\nouter() { :; }\n",
-    );
+    file("inner.sh", "inner() { :; }\n\n");
+    file("outer.sh", "# shellcheck source-path=any\n. ./inner.sh\nouter() { :; }\n");
     const script = file(
       "script.sh",
-      '# shellcheck shell=sh\n# Head.\n. ./outer.sh\n\n. "$root/other.sh"\n. /etc/os-release\n',
+      '# Head.\n. ./outer.sh\n\n. "$root/other.sh"\n. /etc/os-release\n',
     );
     assert.equal(
       readScript(script),
