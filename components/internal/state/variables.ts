@@ -18,9 +18,15 @@ export function scriptOf({ outputs }: StoredResource): string | undefined {
   return typeof outputs?.stdin === "string" ? outputs.stdin : undefined;
 }
 
+/** A script may carry megabytes of files in its variables, and has many readers. */
+const parsed = new WeakMap<object, Texts>();
+
 export function scriptVariablesOf(resource: StoredResource): Texts | undefined {
+  const { outputs } = resource;
   const script = scriptOf(resource);
-  return script === undefined ? undefined : parseAssignments(script);
+  if (!outputs || script === undefined) return undefined;
+  if (!parsed.has(outputs)) parsed.set(outputs, parseAssignments(script));
+  return parsed.get(outputs);
 }
 
 export const environmentOf = ({ outputs }: StoredResource): Texts | undefined =>
