@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import {
   existsSync,
+  globSync,
   lstatSync,
   readdirSync,
   readFileSync,
