@@ -65,6 +65,9 @@ async function bundle(entry: string): Promise<string> {
   const { outputFiles } = buildSync({
     entryPoints: [entry],
     bundle: true,
+    // The entry files of components/ also have modules for Node.js, which the bundle leaves out.
+    external: ["node:*"],
+    logOverride: { "empty-import-meta": "silent" },
     format: "iife",
     target: "es2023",
     minify: true,

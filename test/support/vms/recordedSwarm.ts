@@ -34,11 +34,11 @@ export function recordedSwarm(
   const scripts = nodes.flatMap(({ role, number }) => {
     const ADDRESS = addressOf(number);
     const printed = { stdout: `node ${nodeId(number)}` };
-    if (number === 1) return swarmScript("node1", 1, { ADDRESS }, printed);
+    if (number === 1) return swarmScript("node1", 1, { ADDRESS, POOLS: "" }, printed);
     return [
-      swarmScript(`node${number}`, number, { ADDRESS, JOIN: addressOf(1) }, printed),
+      swarmScript(`node${number}`, number, { ADDRESS, POOLS: "", JOIN: addressOf(1) }, printed),
       swarmScript(`role-of-node${number}`, number, { ROLE: role }),
     ];
   });
-  return [...scripts, swarmScript("roles", 1, { NODES: lines.join("\n") })];
+  return [...scripts, swarmScript("roles", 1, { CLUSTER: "swarm", NODES: lines.join("\n") })];
 }

@@ -22,7 +22,7 @@ const resource = (types: string, name: string, outputs = {}): StoredResource => 
 });
 const swarmNode = (host: string, pool = "10.20.0.0/16") =>
   resource("dockernet:index:SwarmCluster$command:remote:Command", `swarm-${host}@${host}`, {
-    stdin: `POOLS='${pool}'\n`,
+    stdin: `ADDRESS='10.0.0.1'\nPOOLS='${pool}'\n`,
   });
 const practiceNodes = (...numbers: number[]) =>
   numbers.map((number) => resource("dockernet:index:PracticeNode", `docker-node${number}`));

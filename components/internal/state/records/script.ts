@@ -1,4 +1,4 @@
-import { list, text } from "../fields.ts";
+import { added, list, text } from "../fields.ts";
 import { defineRecord } from "../record.ts";
 
 // The records that the script of any component, or of a user, may have.
@@ -18,6 +18,6 @@ export const ReceiptRecord = defineRecord({
   fields: {
     object: text("dockernet_object"),
     run: text("dockernet_run"),
-    owner: text("dockernet_owner"),
+    owner: added(text("dockernet_owner"), undefined),
   },
 });

@@ -34,6 +34,7 @@ describe("the guard against a different engine, a renamed stack or a second stat
   };
   const onHost = {
     ...container,
+    urn: "urn:pulumi:now::dockernet::command:remote:Command::x",
     type: "command:remote:Command",
     outputs: { stdin: "OWNER='dockernet/before'\n" },
   };

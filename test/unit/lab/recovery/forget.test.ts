@@ -114,7 +114,11 @@ describe("forgetting a lost host, in the states of 1.2.0", function () {
       const services = formerServicesOf(history).map(
         ({ name, stores }) => `${name} ${stores.length}`,
       );
-      return [history.record?.projectName, services, history.keptData?.includes("_data")];
+      return [
+        history.record?.projectName,
+        services,
+        history.keptData?.some((line) => line.includes("_data")),
+      ];
     };
     assert.deepEqual(await guardedAfter("node1"), ["shop-production", ["db 1"], true]);
     assert.deepEqual(await guardedAfter("node2"), ["shop-production", ["proxy 0", "web 0"], false]);

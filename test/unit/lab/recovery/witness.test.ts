@@ -60,9 +60,14 @@ describe("the missing host node1", () => {
     assert.equal(await verdictIn(recordedSwarm(["manager"]), "silent", {}), "unwitnessed"));
 
   /** Returns a script of a component other than the swarm. */
-  const scriptOf = (component: string, number: number, variables = {}): StoredResource => ({
+  const scriptOf = (
+    component: string,
+    number: number,
+    variables = {},
+    step = "step",
+  ): StoredResource => ({
     ...swarmScript("", number, { STEP: "step", ...variables }),
-    urn: `urn:pulumi:production::shop::dockernet:index:${component}$command:remote:Command::step@node${number}`,
+    urn: `urn:pulumi:production::shop::dockernet:index:${component}$command:remote:Command::${step}@node${number}`,
     parent: component,
   });
   const member = (number: number, TOKEN = "ours") =>
@@ -71,10 +76,11 @@ describe("the missing host node1", () => {
       TOKEN,
       ADDRESS: privateAddress(number),
       PEER_PORT: "2380",
+      FLAGS: "",
     });
   const quorumOf = (...numbers: number[]) => {
     const lines = numbers.map((each) => `node${each} url https://${privateAddress(each)}:2380`);
-    return scriptOf("EtcdCluster", 1, { TOKEN: "ours", PEERS: lines.join("\n") });
+    return scriptOf("EtcdCluster", 1, { TOKEN: "ours", PEERS: lines.join("\n") }, "etcd-quorum");
   };
   const inOtherSwarm = recordedSwarm(["manager", "worker"])
     .slice(1, 2)

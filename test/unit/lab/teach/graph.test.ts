@@ -172,6 +172,7 @@ describe("lab graph", () => {
     const page = await drawPage(hostile());
     const [, script = ""] = /<script>(.*?)<\/script>/s.exec(page) ?? [];
     assert.doesNotThrow(() => new Script(script));
+    assert.doesNotMatch(script, /\("node:\w+/);
     const digest = createHash("sha256").update(script).digest("base64");
     assert.ok(page.includes(`script-src 'sha256-${digest}'`));
   });

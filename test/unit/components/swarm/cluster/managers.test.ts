@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { admittedLines } from "../../../../../components/host/guard/claim.ts";
 import type { Standing } from "../../../../../components/host/machines/standing.ts";
+import { GuardRecord } from "../../../../../components/internal/state/records/host.ts";
 import { handoverProblem } from "../../../../../components/swarm/cluster/handover.ts";
 import { chooseWayBack, type Survivor } from "../../../../../components/swarm/cluster/wayBack.ts";
 import {
@@ -80,11 +81,12 @@ describe("an update from the managers 1, 2 and 3", () => {
     addressOf: typeof sshAddress,
     { role = "manager", isGuarded = true } = {},
   ) {
-    const ADMITTED = admittedLines([addressOf(1)], [1, 2, 3].map(addressOf)).join("\n");
+    const addresses = [addressOf(1)];
+    const admitted = admittedLines(addresses, [1, 2, 3].map(addressOf));
     const guard = swarmScript(
       "guard-of-node1",
       1,
-      { ADMITTED },
+      GuardRecord.format({ claimName: "claim", owner: "shop/production", addresses, admitted }),
       { within: "$dockernet:index:PortGuard" },
     );
     const state = [
