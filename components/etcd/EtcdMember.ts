@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { lastRunOf, resourceNameOf } from "../host/access/lastRun.ts";
+import { lastRunOf } from "../host/access/lastRun.ts";
 import { awaitAddresses } from "../host/access/lateAddresses.ts";
 import { type Host, HostScript } from "../host/HostScript.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
@@ -130,7 +130,7 @@ export class EtcdMember extends pulumi.ComponentResource {
 
     // Pulumi marks the output of member.sh as secret if an input is secret, such as the member's
     // TLS key or the archive's URL. The output itself contains no secret.
-    const lastRun = lastRunOf(resourceNameOf(name, host), host, this);
+    const lastRun = lastRunOf(name, host, this);
     this.started = pulumi.unsecret(script.stdout).apply(async (printed) => {
       const known = copiesIn((await lastRun)?.output ?? "");
       for (const folder of copiesIn(printed).filter((each) => !known.includes(each)))

@@ -7,7 +7,7 @@ import { urlVariable } from "../internal/pulumi/urlVariable.ts";
 import { DockerEngineRecord } from "../internal/state/records/host.ts";
 import type { ScriptRun } from "../internal/state/scriptRun.ts";
 import { ownerOf } from "../internal/util/identity.ts";
-import { lastRunOf, resourceNameOf } from "./access/lastRun.ts";
+import { lastRunOf } from "./access/lastRun.ts";
 import { peersProblem, peerVariables } from "./docker/peers.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "./docker/source.ts";
 import { type Host, HostScript } from "./HostScript.ts";
@@ -94,7 +94,7 @@ export class DockerEngine extends pulumi.ComponentResource {
     noteHarmless(this, opts);
 
     const owner = pulumi.output(args.owner).apply((given) => given || ownerOf(ownIdentity()));
-    const lastRun = lastRunOf(resourceNameOf(name, args.host), args.host, this);
+    const lastRun = lastRunOf(name, args.host, this);
     const formerOwner = owner.apply(async (known) => formerOwnerOf(known, await lastRun));
     const script = new HostScript(
       name,

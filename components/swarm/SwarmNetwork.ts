@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { lastRunOf, resourceNameOf } from "../host/access/lastRun.ts";
+import { lastRunOf } from "../host/access/lastRun.ts";
 import { holderOf, whereaboutsOf } from "../host/access/vm.ts";
 import { type Host, HostScript } from "../host/HostScript.ts";
 import { isGone } from "../host/machines/host.ts";
@@ -171,7 +171,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
 /** A preview cannot list the containers that go with the network (see `previewableOnNewVm`). */
 async function warnOfNewManager(network: SwarmNetwork, name: string, manager: Host): Promise<void> {
   if (!pulumi.runtime.isDryRun() || manager.kind !== "ssh" || manager.storage) return;
-  const last = await lastRunOf(resourceNameOf(name, manager), manager, network);
+  const last = await lastRunOf(name, manager, network);
   if ((await whereaboutsOf(manager, holderOf(manager), last)) === "here") return;
   const warning =
     "the VM of the overlay's manager is replaced. Unless another manager keeps the swarm, " +

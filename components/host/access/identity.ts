@@ -2,7 +2,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
 import { storedAs } from "../../internal/state/fromSdk.ts";
 import { DOCKER_PROVIDER } from "../../internal/state/resource.ts";
-import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { type Machine, machineOf } from "../machines/recorded.ts";
 
 // Pulumi knows a machine by its `identity`, or else by its SSH address. A new value replaces
@@ -38,10 +37,6 @@ export function identityProblem(
 
 export const RESOURCE_ADVICE =
   "If this program creates the VM, add the VM's resource to the host, beside connection:\n  resource: VM,";
-
-/** Returns the machine on which a script has last run. */
-export const machineOfRun = (last: ScriptRun | undefined): Machine | undefined =>
-  last && machineOf(last);
 
 /** Reads the machine of a `RemoteEngine` from the settings of its Docker provider in the state. */
 export async function recordedMachineOfEngine(

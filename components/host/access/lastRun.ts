@@ -16,7 +16,8 @@ export async function lastRunOf(
   host: Host,
   parent?: pulumi.Resource,
 ): Promise<ScriptRun | undefined> {
-  const step = await storedAs(host.kind === "local" ? LOCAL_COMMAND : REMOTE_COMMAND, name, parent);
+  const type = host.kind === "local" ? LOCAL_COMMAND : REMOTE_COMMAND;
+  const step = await storedAs(type, resourceNameOf(name, host), parent);
   return step && scriptRunOf(step);
 }
 

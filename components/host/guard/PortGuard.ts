@@ -12,7 +12,7 @@ import { digest } from "../../internal/util/digest.ts";
 import { ownerOf } from "../../internal/util/identity.ts";
 import { PORTS } from "../../internal/util/ports.ts";
 import { isPublic } from "../../internal/util/ranges.ts";
-import { lastRunOf, resourceNameOf } from "../access/lastRun.ts";
+import { lastRunOf } from "../access/lastRun.ts";
 import { peersProblem } from "../docker/peers.ts";
 import { type Host, HostScript } from "../HostScript.ts";
 import { isGone } from "../machines/host.ts";
@@ -98,7 +98,7 @@ async function chooseClaim(
   host: Host,
   admitted: pulumi.Output<string[]>,
 ): Promise<{ readonly name: string; readonly isSuccessor: boolean }> {
-  const last = await lastRunOf(resourceNameOf(step, host), host, guard);
+  const last = await lastRunOf(step, host, guard);
   const claim = GuardRecord.read(last);
   const firstName = digest(await valueIfKnown(guard.urn));
   if (!last || !claim) return { name: firstName, isSuccessor: false };

@@ -4,13 +4,13 @@ import { firstReleaseParentUrn } from "../../internal/compat/firstRelease.ts";
 import { deletingLastIf } from "../../internal/pulumi/deletingLast.ts";
 import { LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
 import { commandConnection, REMOTE_INPUTS } from "../access/commandConnection.ts";
-import { machineOfRun } from "../access/identity.ts";
 import {
   allMachinesAccepted,
   refuseChangedMachine,
   refuseMistakenIdentity,
 } from "../access/refusals.ts";
 import { isGone, type SshHost } from "../machines/host.ts";
+import { machineOf } from "../machines/recorded.ts";
 import type { Step } from "./step.ts";
 import { triggersOf } from "./triggers.ts";
 
@@ -67,7 +67,8 @@ async function checkMachine(
   { retainOnDelete }: pulumi.CustomResourceOptions,
   checkLogin: () => Promise<void>,
 ): Promise<void> {
-  const recorded = machineOfRun(await lastRun);
+  const last = await lastRun;
+  const recorded = last && machineOf(last);
   await refuseMistakenIdentity(host, recorded);
   if (!isIdle && !retainOnDelete) await refuseChangedMachine(host, recorded);
   await allMachinesAccepted();

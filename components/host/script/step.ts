@@ -60,7 +60,7 @@ export function describeStep(
   const resourceName = resourceNameOf(name, host);
   const text = readScript(args.script);
   const holder = holderOf(host, args.isOutsideEngine);
-  const lastRun = lastRunOf(resourceName, host, parent);
+  const lastRun = lastRunOf(name, host, parent);
   const given: Variables = {
     ...args.variables,
     ...vmVariables(host, holder),

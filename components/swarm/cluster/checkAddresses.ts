@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
-import { machineOfRun } from "../../host/access/identity.ts";
-import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
+import { lastRunOf } from "../../host/access/lastRun.ts";
 import { awaitAddresses } from "../../host/access/lateAddresses.ts";
 import { refuseMistakenIdentity } from "../../host/access/refusals.ts";
 import { holderOf, whereaboutsOf } from "../../host/access/vm.ts";
 import { isGone } from "../../host/machines/host.ts";
+import { machineOf } from "../../host/machines/recorded.ts";
 import { isPlain } from "../../internal/pulumi/checked.ts";
 import { waitsForOthers } from "../../internal/pulumi/independent.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
@@ -59,8 +59,8 @@ async function survey(
 ): Promise<SurveyedNode | undefined> {
   const declared = await valueIfKnown({ nodeName, role, address, dataAddress });
   if (!declared) return undefined;
-  const run = await lastRunOf(resourceNameOf(`${name}-${nodeName}`, host), host, cluster);
-  await refuseMistakenIdentity(host, machineOfRun(run));
+  const run = await lastRunOf(`${name}-${nodeName}`, host, cluster);
+  await refuseMistakenIdentity(host, run && machineOf(run));
   const last = (await whereaboutsOf(host, holderOf(host), run)) === "here" ? run : undefined;
   const recorded = SwarmNodeRecord.read(last);
   if (recorded && isSamePair(recorded, declared)) return declared;

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
-import { lastRunOf, resourceNameOf, variablesUnchanged } from "../../host/access/lastRun.ts";
+import { lastRunOf, variablesUnchanged } from "../../host/access/lastRun.ts";
 import { isGone } from "../../host/machines/host.ts";
 import { USES } from "../../host/path/hostPorts.ts";
 import type { PathEnd } from "../../host/path/testPath.ts";
@@ -27,7 +27,7 @@ export async function checkJoin(
   if (!connection() || pulumi.runtime.isDryRun() || isGone(node.host)) return;
   if (!(await valueIfKnown(clusterId))) return;
   const step = `${name}-${node.nodeName}`;
-  const last = await lastRunOf(resourceNameOf(step, node.host), node.host, cluster);
+  const last = await lastRunOf(step, node.host, cluster);
   const membership = { CLUSTER: clusterId, ADDRESS: node.address };
   if (last && (await variablesUnchanged(last, Object.keys(membership), membership))) return;
 

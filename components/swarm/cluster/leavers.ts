@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
+import { lastRunOf } from "../../host/access/lastRun.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
 import { SwarmNodeRecord, SwarmRolesRecord } from "../../internal/state/records/swarm.ts";
 import { type StoredResource, stepNameOf } from "../../internal/state/resource.ts";
@@ -18,7 +18,7 @@ export async function leaverIdsOf(
   const ids = undeclaredNodeIds(await recordedState(), name, nodes);
   if (ids.length > 0) return ids;
   // Another value would make the next update run roles.sh again.
-  const last = await lastRunOf(resourceNameOf(`${name}-roles`, host), host, cluster);
+  const last = await lastRunOf(`${name}-roles`, host, cluster);
   return SwarmRolesRecord.read(last)?.leaverIds ?? [];
 }
 

@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
 import { scriptLoginOf } from "../../host/access/hostSessions.ts";
-import { lastRunOf, resourceNameOf, type Variables } from "../../host/access/lastRun.ts";
+import { lastRunOf, type Variables } from "../../host/access/lastRun.ts";
 import { HostScript } from "../../host/HostScript.ts";
 import { isGone } from "../../host/machines/host.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../internal/pulumi/commandLines.ts";
@@ -43,8 +43,7 @@ export async function declareRejoin(rejoin: Rejoin): Promise<HostScript | undefi
   const lastNumber = await lastStepNumber(name, first);
   const { isOnRecordedMachine } = await recordOfNode(cluster, name, first);
   if (isOnRecordedMachine || isGone(first.host)) {
-    const step = resourceNameOf(stepName(name, first, lastNumber), first.host);
-    const last = await lastRunOf(step, first.host, cluster);
+    const last = await lastRunOf(stepName(name, first, lastNumber), first.host, cluster);
     const recorded = SwarmRejoinRecord.read(last);
     return recorded && declareStep(rejoin, lastNumber, recorded.join, recorded.token);
   }

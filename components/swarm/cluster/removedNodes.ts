@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
-import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
+import { lastRunOf } from "../../host/access/lastRun.ts";
 import { type Host, isGone } from "../../host/machines/host.ts";
 import { upCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
@@ -31,8 +31,7 @@ export async function findRemovedNodes(
   name: string,
   nodes: readonly HostedNode[],
 ): Promise<ReadonlyMap<string, string>> {
-  const lastRun = (step: string, host: Host) =>
-    lastRunOf(resourceNameOf(`${name}-${step}`, host), host, cluster);
+  const lastRun = (step: string, host: Host) => lastRunOf(`${name}-${step}`, host, cluster);
   const manager = nodes.find(({ role }) => role === "manager");
   const roles = manager && (await lastRun("roles", manager.host));
   const removalOf = manager && roles && removalFinder(manager, roles);

@@ -1,6 +1,6 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
+import { lastRunOf } from "../../host/access/lastRun.ts";
 import { admits } from "../../host/guard/claim.ts";
 import { isGone, vmOf } from "../../host/machines/host.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
@@ -62,9 +62,8 @@ async function shutsOutSuccessor(
   name: string,
   { nodeName, host, address }: HostedNode,
 ): Promise<boolean> {
-  const step = resourceNameOf(`${name}-guard-of-${nodeName}`, host);
-  const { addresses = [], admitted = [] } =
-    GuardRecord.read(await lastRunOf(step, host, cluster)) ?? {};
+  const last = await lastRunOf(`${name}-guard-of-${nodeName}`, host, cluster);
+  const { addresses = [], admitted = [] } = GuardRecord.read(last) ?? {};
   const [formerAddress] = addresses;
   if (!formerAddress || !isPublic(formerAddress)) return false;
   const nextAddress = await valueIfKnown(address);

@@ -1,10 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
-import { machineOfRun } from "../../host/access/identity.ts";
-import { lastRunOf, resourceNameOf } from "../../host/access/lastRun.ts";
+import { lastRunOf } from "../../host/access/lastRun.ts";
 import { holderOf, whereaboutsOf } from "../../host/access/vm.ts";
 import { type Host, isGone } from "../../host/machines/host.ts";
 import { type Endpoint, reachIn, reachScript } from "../../host/machines/reach.ts";
+import { machineOf } from "../../host/machines/recorded.ts";
 import { parseStanding, STANDING, type Standing } from "../../host/machines/standing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { SwarmNodeRecord, SwarmRoleRecord } from "../../internal/state/records/swarm.ts";
@@ -30,8 +30,7 @@ export async function recordOfNode(
   node: HostedNode,
 ): Promise<NodeRecord> {
   const { nodeName, host } = node;
-  const lastRun = (step: string) =>
-    lastRunOf(resourceNameOf(`${name}-${step}`, host), host, cluster);
+  const lastRun = (step: string) => lastRunOf(`${name}-${step}`, host, cluster);
   const last = await lastRun(nodeName);
   const recorded = SwarmNodeRecord.read(last);
   const role = SwarmRoleRecord.read(await lastRun(`role-of-${nodeName}`))?.role ?? node.role;
@@ -47,7 +46,7 @@ export async function recordOfNode(
 async function isMachineOfRun(host: Host, last: ScriptRun): Promise<boolean> {
   if (host.kind === "local") return true;
   if (host.resource) return (await whereaboutsOf(host, holderOf(host), last)) === "here";
-  const recorded = machineOfRun(last)?.identity;
+  const recorded = machineOf(last)?.identity;
   const identity = host.identity ?? (await valueIfKnown(host.connection.host));
   return recorded === undefined || identity === undefined || identity === recorded;
 }
