@@ -1,12 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { noteHarmless } from "../internal/pulumi/independent.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal } from "../internal/pulumi/sdk.ts";
 import { urlVariable } from "../internal/pulumi/urlVariable.ts";
 import { DockerEngineRecord } from "../internal/state/records/host.ts";
 import type { ScriptRun } from "../internal/state/scriptRun.ts";
-import { ownerOf } from "../internal/util/identity.ts";
 import { lastRunOf } from "./access/lastRun.ts";
 import { peersProblem, peerVariables } from "./docker/peers.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "./docker/source.ts";
@@ -93,7 +92,7 @@ export class DockerEngine extends pulumi.ComponentResource {
     if (problem) throw refusal(problem, this);
     noteHarmless(this, opts);
 
-    const owner = pulumi.output(args.owner).apply((given) => given || ownerOf(ownIdentity()));
+    const owner = pulumi.output(args.owner).apply((given) => given || stackOwner());
     const lastRun = lastRunOf(name, args.host, this);
     const formerOwner = owner.apply(async (known) => formerOwnerOf(known, await lastRun));
     const script = new HostScript(

@@ -4,9 +4,8 @@ import { HostScript, type SshHost } from "../host/HostScript.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { asImageId } from "../internal/pulumi/imageIds.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
-import { ownerOf } from "../internal/util/identity.ts";
 import { stackImageName } from "./on-host/ownName.ts";
 
 export interface HostImageArgs {
@@ -57,7 +56,7 @@ export class HostImage extends pulumi.ComponentResource {
         script: new URL("on-host/image.sh", import.meta.url),
         variables: {
           NAME: reference,
-          ...OwnerRecord.write({ owner: ownerOf(ownIdentity()) }),
+          ...OwnerRecord.write({ owner: stackOwner() }),
           PULLED: withoutNeedlessTag(pulled),
           FILES: encoded(files),
           ADVICE: advice,

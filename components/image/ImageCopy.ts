@@ -5,9 +5,8 @@ import { HostScript, type SshHost } from "../host/HostScript.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { asImageId } from "../internal/pulumi/imageIds.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
-import { ownerOf } from "../internal/util/identity.ts";
 import { stackImageName } from "./on-host/ownName.ts";
 
 const KEEP = new URL("copy/keep.sh", import.meta.url);
@@ -97,7 +96,7 @@ export class ImageCopy extends pulumi.ComponentResource {
         script: named ? KEEP_NAMED : KEEP,
         variables: {
           IMAGE: sent.stdout.apply((text) => text.trim()),
-          ...(named && { NAME: named, ...OwnerRecord.write({ owner: ownerOf(ownIdentity()) }) }),
+          ...(named && { NAME: named, ...OwnerRecord.write({ owner: stackOwner() }) }),
         },
         determinedBy: ["IMAGE"],
         expected: "sha256:[0-9a-f]{64}",

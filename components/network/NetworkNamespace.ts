@@ -3,9 +3,8 @@ import { type Host, HostScript } from "../host/HostScript.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
-import { ownerOf } from "../internal/util/identity.ts";
 import { namespaceNameProblem } from "../internal/util/kernelNames.ts";
 
 export interface NetworkNamespaceArgs {
@@ -51,7 +50,7 @@ export class NetworkNamespace extends pulumi.ComponentResource {
         script: new URL("scripts/namespace.sh", import.meta.url),
         variables: {
           NAME: namespace,
-          ...OwnerRecord.write({ owner: args.owner ?? ownerOf(ownIdentity()) }),
+          ...OwnerRecord.write({ owner: args.owner ?? stackOwner() }),
         },
         identity: ["NAME", ...OwnerRecord.variables("owner")],
       },

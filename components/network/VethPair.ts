@@ -2,10 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { type Host, HostScript } from "../host/HostScript.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import { cableProblem, networkOf, withoutPrefix } from "../internal/util/cidr.ts";
-import { ownerOf } from "../internal/util/identity.ts";
 import { interfaceNameProblem } from "../internal/util/kernelNames.ts";
 import { reservedProblem } from "../internal/util/ranges.ts";
 
@@ -93,7 +92,7 @@ export class VethPair extends pulumi.ComponentResource {
           B_ADDRESS: addresses[1],
           NETWORK: addresses[0].apply(networkOf),
           MTU: mtu.apply(String),
-          ...OwnerRecord.write({ owner: ownerOf(ownIdentity()) }),
+          ...OwnerRecord.write({ owner: stackOwner() }),
         },
         identity: ["A_NAMESPACE", "A_NAME", "B_NAMESPACE", "B_NAME"],
       },

@@ -9,12 +9,11 @@ import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import { isAddress } from "../internal/util/cidr.ts";
 import { socketProblem } from "../internal/util/dockerNames.ts";
-import { ownerOf } from "../internal/util/identity.ts";
 import { portProblem } from "../internal/util/numbers.ts";
 
 export interface ClusterStoreEngineArgs {
@@ -160,7 +159,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
             return sockets.join(" ");
           }),
           ...OwnerRecord.write({
-            owner: pulumi.output(args.owner).apply((owner) => owner || ownerOf(ownIdentity())),
+            owner: pulumi.output(args.owner).apply((owner) => owner || stackOwner()),
           }),
           LAUNCH,
           STARTED,

@@ -10,7 +10,7 @@ import { childOptions, componentOptions } from "../internal/pulumi/childOptions.
 import { gated, gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
 import { noteHarmless } from "../internal/pulumi/independent.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
@@ -19,7 +19,6 @@ import {
   SwarmRoleRecord,
   SwarmRolesRecord,
 } from "../internal/state/records/swarm.ts";
-import { ownerOf } from "../internal/util/identity.ts";
 import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import { PORTS } from "../internal/util/ports.ts";
 import { checkAddresses, hasPlainAddresses } from "./cluster/checkAddresses.ts";
@@ -226,7 +225,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
           script: new URL("cluster/node.sh", import.meta.url),
           variables: {
             ...sharedVariables,
-            STACK: ownerOf(ownIdentity()),
+            STACK: stackOwner(),
             REATTACH,
             ...variables,
           },

@@ -4,11 +4,11 @@ import type { ContainerArgs } from "../../container/args/args.ts";
 import { secondsOf } from "../../container/args/healthProbes.ts";
 import type { Mount, Publish, Ulimit } from "../../container/args/parts.ts";
 import { FINGERPRINT } from "../../internal/pulumi/labels.ts";
-import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { isEmpty } from "../../internal/util/covers.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
-import { CREATOR_LABEL, ownerOf } from "../../internal/util/identity.ts";
+import { CREATOR_LABEL } from "../../internal/util/identity.ts";
 import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
 import { withoutUndefined } from "../../internal/util/objects.ts";
 import { endpointInputs } from "../model/endpoints.ts";
@@ -142,7 +142,7 @@ export function containerArgs(
       [COMPOSE_SERVICE]: name,
       ...(!isEmpty(uncompared) && { [FINGERPRINT]: pulumi.output(uncompared).apply(digest) }),
     },
-    creationLabels: { [CREATOR_LABEL]: ownerOf(ownIdentity()) },
+    creationLabels: { [CREATOR_LABEL]: stackOwner() },
     providerInputs: {
       networksAdvanced: nonEmptyOrUndefined(networks),
       ...comparedInputs(service, fill),

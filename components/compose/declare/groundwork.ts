@@ -2,10 +2,9 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
-import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
 import { ComposeRecord } from "../../internal/state/records/container.ts";
-import { ownerOf } from "../../internal/util/identity.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import { recordOf } from "../plan/record.ts";
 import type { PlannedSite } from "../plan/types.ts";
@@ -57,7 +56,7 @@ function declareRecord(
   connected: ConnectedPlan,
 ): pulumi.Resource {
   const { plan, swarm } = connected;
-  const owner = ownerOf(ownIdentity());
+  const owner = stackOwner();
   const environment = ComposeRecord.write({
     plan: JSON.stringify({ ...recordOf(plan), owner, swarm, vms }),
     keptData: keptDataNotice(connected),

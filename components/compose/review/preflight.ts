@@ -4,10 +4,9 @@ import { engineOf } from "../../host/engine/engine.ts";
 import { sshDestinationsOf } from "../../host/engine/engineShell.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../internal/pulumi/commandLines.ts";
 import { logInfo, logWarning } from "../../internal/pulumi/log.ts";
-import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { probeRunState, reportUnknown } from "../../internal/pulumi/probing.ts";
 import type { EngineShell } from "../../internal/shell/providerShell.ts";
-import { ownerOf } from "../../internal/util/identity.ts";
 import { causeOf } from "../../internal/util/userError.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import type { PlannedSite } from "../plan/types.ts";
@@ -26,7 +25,7 @@ export async function preflight(
   { component, name, history }: ProjectContext,
   { plan, connectionTo, early }: ConnectedPlan,
 ): Promise<ReadonlyMap<PlannedSite, Survey>> {
-  const owner = ownerOf(ownIdentity());
+  const owner = stackOwner();
   // A lab refuses every rename of its stack.
   if (!isLab())
     throwIfComposeProblems(renamedStackProblems(plan, history, { owner, resource: name }));

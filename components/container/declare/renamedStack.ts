@@ -1,9 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withoutDependencies } from "../../internal/pulumi/gated.ts";
-import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { type Storage, StorageRecord } from "../../internal/state/records/container.ts";
-import { ownerOf } from "../../internal/util/identity.ts";
 import { isAnonymous, type Mounts } from "../args/mounts.ts";
 import { renamedStackProblem } from "../volume/renamedStack.ts";
 import type { ContainerContext } from "./context.ts";
@@ -20,7 +19,7 @@ export async function guardAgainstRename(
 ): Promise<pulumi.Output<Record<string, string>>> {
   const { component, inputs, old = {} } = context;
   const recorded = StorageRecord.read(await recordedStep(context, "volumes"));
-  const owner = ownerOf(ownIdentity());
+  const owner = stackOwner();
   const storage = pulumi
     .output({ volumes: inputs.volumes, mounts: inputs.mounts })
     .apply(storageOf);

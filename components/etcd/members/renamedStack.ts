@@ -1,10 +1,9 @@
 import { renamedStackProblem } from "../../container/volume/renamedStack.ts";
 import { stepIdOf } from "../../host/script/step.ts";
-import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { possibleUrns, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 import { EtcdRosterRecord } from "../../internal/state/records/etcd.ts";
-import { ownerOf } from "../../internal/util/identity.ts";
 import { prefixOfToken } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import { RECORD } from "./roster.ts";
@@ -33,7 +32,7 @@ export function renamedPrefixProblem(
   const formerPrefix = prefixOfToken(readRoster(text).token);
   const change = {
     formerOwner: undefined,
-    owner: ownerOf(ownIdentity()),
+    owner: stackOwner(),
     former: [{ kind: "etcd cluster", value: formerPrefix }],
     planned: [{ kind: "etcd cluster", value: prefix }],
   } as const;

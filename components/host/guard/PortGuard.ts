@@ -3,13 +3,12 @@ import { checked } from "../../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../../internal/pulumi/childOptions.ts";
 import { noteHarmless } from "../../internal/pulumi/independent.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { declareChildrenAsync, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
 import { GuardRecord } from "../../internal/state/records/host.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { digest } from "../../internal/util/digest.ts";
-import { ownerOf } from "../../internal/util/identity.ts";
 import { PORTS } from "../../internal/util/ports.ts";
 import { isPublic } from "../../internal/util/ranges.ts";
 import { lastRunOf } from "../access/lastRun.ts";
@@ -62,7 +61,7 @@ export class PortGuard extends pulumi.ComponentResource {
           variables: {
             ...GuardRecord.write({
               claimName: claim.name,
-              owner: ownerOf(ownIdentity()),
+              owner: stackOwner(),
               addresses: own,
               admitted,
             }),
@@ -105,7 +104,7 @@ async function chooseClaim(
   const lines = await valueIfKnown(admitted);
   let next = lines ? nextClaimName(claim, lines) : claim.claimName;
   // A new stack may take the former name of a renamed stack, and would then write the same claim.
-  if (claim.owner !== ownerOf(ownIdentity())) next = firstName;
+  if (claim.owner !== stackOwner()) next = firstName;
   // Pulumi would delete the former claim through the recorded login, which must still work.
   const isSuccessor = next !== claim.claimName && (await hasRecordedLogin(host, last));
   return { name: isSuccessor ? next : claim.claimName, isSuccessor };

@@ -1,12 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { ownIdentity } from "../../internal/pulumi/ownLabels.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { noteChange } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { assignments, LOCAL_PREAMBLE, readScript } from "../../internal/shell/scriptText.ts";
 import { forgetFailedLogins } from "../../internal/ssh/sessions.ts";
 import { StepIdRecord } from "../../internal/state/records/script.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
-import { ownerOf } from "../../internal/util/identity.ts";
 import { lastRunOf, resourceNameOf, type Variables } from "../access/lastRun.ts";
 import {
   type Holder,
@@ -70,7 +69,7 @@ export function describeStep(
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
   const code = `${preamble}${withVerbs(text)}`;
   const keepsReceipt = !retainOnDelete && hasObjectOnHost(args, text);
-  const owner = ownerOf(ownIdentity());
+  const owner = stackOwner();
   // The variables go into the script text and not into the command line, because every error
   // message repeats the command line.
   const stdin = pulumi.all(variables).apply((values) => {
