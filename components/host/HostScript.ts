@@ -13,8 +13,9 @@ import {
 import { anchored, declareIdentityAnchor } from "./script/anchors.ts";
 import type { HostScriptArgs } from "./script/args.ts";
 import { declareCommand } from "./script/command.ts";
+import { assessDrift, reportWhenRegistered } from "./script/drift.ts";
 import { outputOf, withPreviewValue } from "./script/output.ts";
-import { assessStepDrift, describeStep, reportWhenRegistered } from "./script/step.ts";
+import { describeStep } from "./script/step.ts";
 import { checkLoginOfStep, logInEarly, planLoginsOfStep } from "./script/stepLogin.ts";
 import { checkTimeLimits } from "./script/timeLimits.ts";
 
@@ -130,7 +131,7 @@ export class HostScript {
     checkTimeLimits(args, options.parent);
     const step = describeStep(name, args, options);
     logInEarly(step, options);
-    const assessed = assessStepDrift(step);
+    const assessed = assessDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));
     const checkLogin = async () => checkLoginOfStep(step, await assessed, options);
     const identity = declareIdentityAnchor(step, options);

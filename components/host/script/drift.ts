@@ -1,30 +1,23 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
+  noteChange,
   probeRunState,
   probesOn,
   reportDrift,
   reportUnknown,
 } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { withoutComments } from "../../internal/shell/scriptText.ts";
+import { forgetFailedLogins } from "../../internal/ssh/sessions.ts";
 import { hasText, type ScriptRun, textToProbe } from "../../internal/state/scriptRun.ts";
-import type { Host, SshHost } from "../machines/host.ts";
+import type { SshHost } from "../machines/host.ts";
 import { recordedLoginOf } from "../machines/recordedLogin.ts";
-import { maskProbeSecrets, type ProbeValues } from "./masking.ts";
+import { maskProbeSecrets, secretsOf } from "./masking.ts";
 import { type DriftProbeAnswer, type ProbeTarget, runDriftProbe } from "./probe.ts";
+import type { Step } from "./step.ts";
 
 // A drift probe runs a script with the text, variables and SSH login that are recorded in the
 // Pulumi state. A probe therefore waits for no other resource, and all probes of a host start
 // together when the Pulumi program starts.
-
-/**
- * Returns true if a script can detect drift: the script defines `holds` and calls `drifted` or
- * `lost`. In a script without these calls, a function named `holds` is not a drift probe.
- */
-export function hasProbe(script: string): boolean {
-  const code = withoutComments(script);
-  return /^holds *\(\)/m.test(code) && /\b(drifted|lost) /.test(code);
-}
 
 export interface DriftAssessment {
   /**
@@ -41,22 +34,6 @@ export interface DriftAssessment {
   readonly repairs: number;
 }
 
-interface Script {
-  readonly host: Host;
-  /** The remote host that the script's drift probe inspects; undefined for the workstation. */
-  readonly subject: SshHost | undefined;
-  readonly last: ScriptRun | undefined;
-  readonly stdin: pulumi.Output<string>;
-  readonly isProbed: boolean;
-  /**
-   * True if the object that the script creates has existed before. A run of the script then counts
-   * as a repair even when no drift was detected.
-   */
-  readonly hasExisted: Promise<boolean>;
-  /** Returns the secrets to mask in the message of the script's drift probe. */
-  readonly secretsIn: (last: ScriptRun) => Promise<ProbeValues>;
-}
-
 export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
   answer?.kind === "drifted" || answer?.kind === "lost";
 
@@ -64,14 +41,15 @@ export const isDrift = (answer: DriftProbeAnswer | undefined): boolean =>
  * Decides whether a script must run again because its object on the host has drifted, although
  * nothing in the Pulumi program has changed.
  */
-export async function assessDrift(script: Script): Promise<DriftAssessment> {
-  const { host, subject, last, stdin, isProbed, hasExisted, secretsIn } = script;
+export async function assessDrift(step: Step): Promise<DriftAssessment> {
+  const { args, host, variables, stdin, isProbed, hasExisted } = step;
+  const last = await step.lastRun;
   if (!last) return { isChanged: true, repairs: Number(await hasExisted) };
   const recordedText = isProbed && probesOn() ? textToProbe(last) : undefined;
   const probe =
     recordedText === undefined
       ? undefined
-      : beginProbe(await probeTargetOf(host, subject, last), recordedText);
+      : beginProbe(await probeTargetOf(step, last), recordedText);
   try {
     // Also wait for the host's address. If Pulumi manages the host, the address becomes known only
     // once the host is ready.
@@ -85,7 +63,8 @@ export async function assessDrift(script: Script): Promise<DriftAssessment> {
     const runsAnyway = hasMoved || (isChanged && !pulumi.runtime.isDryRun());
     let answer = runsAnyway ? undefined : await probe?.latest();
     if (answer && "reason" in answer) {
-      answer = { ...answer, reason: maskProbeSecrets(answer.reason, await secretsIn(last)) };
+      const secrets = await secretsOf(last, variables, args.secretOutput === true);
+      answer = { ...answer, reason: maskProbeSecrets(answer.reason, secrets) };
     }
     const newRepairs = isDrift(answer) ? 1 : 0;
     return {
@@ -98,11 +77,13 @@ export async function assessDrift(script: Script): Promise<DriftAssessment> {
   }
 }
 
-async function probeTargetOf(
-  host: Host,
-  subject: SshHost | undefined,
-  last: ScriptRun,
-): Promise<ProbeTarget> {
+/** Returns the remote host that a script runs on, or reaches from the workstation. */
+const subjectOf = ({ args, host }: Step): SshHost | undefined =>
+  args.reaches ?? (host.kind === "ssh" ? host : undefined);
+
+async function probeTargetOf(step: Step, last: ScriptRun): Promise<ProbeTarget> {
+  const { host } = step;
+  const subject = subjectOf(step);
   const slowness = (await valueIfKnown(subject?.slowness)) ?? 1;
   const place = { name: subject?.name, slowness };
   if (host.kind === "local") return place;
@@ -128,10 +109,21 @@ function beginProbe(place: ProbeTarget, script: string) {
   };
 }
 
-export async function reportAssessment(
-  { answer, isChanged }: DriftAssessment,
+/**
+ * Waits until a script's command resource is registered, by which time the script has run. Then
+ * outdates the earlier answers of hosts, and logs the result of the script's drift probe.
+ */
+export async function reportWhenRegistered(
+  step: Step,
+  assessed: Promise<DriftAssessment>,
   command: pulumi.Resource,
 ): Promise<void> {
+  const [{ answer, isChanged }] = await Promise.all([assessed, valueIfKnown(command.urn)]);
+  const hasRun = !step.isIdle && (isChanged || isDrift(answer));
+  if (hasRun && !pulumi.runtime.isDryRun()) {
+    noteChange();
+    forgetFailedLogins(await valueIfKnown(subjectOf(step)?.connection.host));
+  }
   if (answer === undefined || answer.kind === "holds") return;
   if (isDrift(answer)) await reportDrift(answer.reason, command);
   else if (!isChanged) await reportUnknown(answer.reason, command, answer.topic);

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { pulumiProgram } from "../../internal/pulumi/commandLines.ts";
-import { refusal } from "../../internal/pulumi/sdk.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { unframed } from "../../internal/shell/frame.ts";
 import { quote } from "../../internal/util/quote.ts";
 import { nameIn } from "../../internal/util/urn.ts";
-import { predictedOutput } from "../access/lastRun.ts";
+import { variablesUnchanged } from "../access/lastRun.ts";
 import type { Command } from "./command.ts";
 import type { DriftAssessment } from "./drift.ts";
 import type { Step } from "./step.ts";
@@ -34,6 +34,8 @@ export function outputOf(
 /**
  * Returns a script's output. In the preview of an update, the unknown output is replaced with the
  * output recorded in the Pulumi state, provided that the variables in `determinedBy` are unchanged.
+ * The command provider reports the output of every update as unknown, so without this prediction the
+ * preview would show every resource that the output identifies as replaced.
  */
 export function withPreviewValue(
   { args, lastRun, whereabouts }: Step,
@@ -43,10 +45,29 @@ export function withPreviewValue(
 ): pulumi.Output<string> {
   const { determinedBy, variables = {} } = args;
   if (!determinedBy || !pulumi.runtime.isDryRun()) return printed;
+  // If the script's object is gone, or ends with its VM, the recreated object gets a different id.
   const isLost = Promise.all([assessed, whereabouts]).then(
     ([{ answer }, place]) => answer?.kind === "lost" || place === "on replaced VM",
   );
-  return predictedOutput(printed, { command, lastRun, variables, determinedBy, isLost });
+  const predict = async (): Promise<string | undefined> => {
+    // In a preview, the command resource's id is unknown if the resource would be created or
+    // replaced.
+    const [last, output, id] = await Promise.all([
+      lastRun,
+      valueIfKnown(printed),
+      valueIfKnown(command.id),
+    ]);
+    if (output !== undefined || id === undefined || last?.output === undefined || (await isLost))
+      return undefined;
+    if (!(await variablesUnchanged(last, determinedBy, variables))) return undefined;
+    return last.output;
+  };
+  return pulumi
+    .all([command.urn, predict(), pulumi.isSecret(printed)])
+    .apply(([, text, isSecret]) => {
+      if (text === undefined) return printed;
+      return isSecret ? pulumi.secret(text) : pulumi.output(text);
+    });
 }
 
 /** Returns the error message for a command that succeeded without running its script. */

@@ -1,9 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
-import { noteChange } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { assignments, LOCAL_PREAMBLE, readScript } from "../../internal/shell/scriptText.ts";
-import { forgetFailedLogins } from "../../internal/ssh/sessions.ts";
+import {
+  assignments,
+  LOCAL_PREAMBLE,
+  readScript,
+  withoutComments,
+} from "../../internal/shell/scriptText.ts";
 import { StepIdRecord } from "../../internal/state/records/script.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { lastRunOf, resourceNameOf, type Variables } from "../access/lastRun.ts";
@@ -14,10 +17,9 @@ import {
   type Whereabouts,
   whereaboutsOf,
 } from "../access/vm.ts";
-import { type Host, isGone, type SshHost } from "../machines/host.ts";
+import { type Host, isGone } from "../machines/host.ts";
 import type { HostScriptArgs } from "./args.ts";
-import { assessDrift, type DriftAssessment, hasProbe, isDrift, reportAssessment } from "./drift.ts";
-import { secretsOf, withSecretNames } from "./masking.ts";
+import { withSecretNames } from "./masking.ts";
 import { receiptVariables, shortHash } from "./receipt.ts";
 import { withVerbs } from "./verbs.ts";
 
@@ -43,6 +45,7 @@ export interface Step {
    */
   readonly isIdle: boolean;
   readonly isProbed: boolean;
+  /** True if the script's object has existed before. A run then counts as a repair without drift. */
   readonly hasExisted: Promise<boolean>;
   readonly lastRun: Promise<ScriptRun | undefined>;
   /** Undefined unless the program creates the script's host. */
@@ -117,43 +120,11 @@ const builtInVariables = (name: string, { script, expected }: HostScriptArgs): V
   ...(expected !== undefined && { EXPECTED: expected }),
 });
 
-/** Returns the remote host that a script runs on, or reaches from the workstation. */
-const subjectOf = ({ args, host }: Step): SshHost | undefined =>
-  args.reaches ?? (host.kind === "ssh" ? host : undefined);
-
 /**
- * Decides whether drift on the host requires a host script to run again, although nothing in the
- * Pulumi program has changed.
+ * Returns true if a script can detect drift: the script defines `holds` and calls `drifted` or
+ * `lost`. In a script without these calls, a function named `holds` is not a drift probe.
  */
-export async function assessStepDrift(step: Step): Promise<DriftAssessment> {
-  const { args, host, stdin, isProbed, hasExisted } = step;
-  const secretsIn = (last: ScriptRun) =>
-    secretsOf(last, step.variables, args.secretOutput === true);
-  return assessDrift({
-    host,
-    subject: subjectOf(step),
-    last: await step.lastRun,
-    stdin,
-    isProbed,
-    hasExisted,
-    secretsIn,
-  });
-}
-
-/**
- * Waits until a script's command resource is registered, by which time the script has run. Then
- * outdates the earlier answers of hosts, and logs the result of the script's drift probe.
- */
-export async function reportWhenRegistered(
-  step: Step,
-  assessed: Promise<DriftAssessment>,
-  command: pulumi.Resource,
-): Promise<void> {
-  const [assessment] = await Promise.all([assessed, valueIfKnown(command.urn)]);
-  const hasRun = !step.isIdle && (assessment.isChanged || isDrift(assessment.answer));
-  if (hasRun && !pulumi.runtime.isDryRun()) {
-    noteChange();
-    forgetFailedLogins(await valueIfKnown(subjectOf(step)?.connection.host));
-  }
-  await reportAssessment(assessment, command);
+export function hasProbe(script: string): boolean {
+  const code = withoutComments(script);
+  return /^holds *\(\)/m.test(code) && /\b(drifted|lost) /.test(code);
 }

@@ -28,12 +28,19 @@ describe("masking secrets in a drift probe's message", () => {
     const stdin = `${assignments({ NAME: "db", SECRET })}\n${withVerbs(`holds() { ${holds}; }`)}`;
     const { answer } = await assessDrift({
       host: { kind: "local" },
-      subject: undefined,
-      last: runOf(stdin, "<dockernet:1>\ntoken 0123456789abcdef\n</dockernet:1>"),
+      args: { script: new URL(import.meta.url), secretOutput: true },
+      variables: { NAME: "db", SECRET: pulumi.secret(SECRET) },
+      lastRun: Promise.resolve(
+        runOf(stdin, "<dockernet:1>\ntoken 0123456789abcdef\n</dockernet:1>"),
+      ),
       stdin: pulumi.output(stdin),
       isProbed: true,
       hasExisted: Promise.resolve(false),
-      secretsIn: (last) => secretsOf(last, { NAME: "db", SECRET: pulumi.secret(SECRET) }, true),
+      name: "thing",
+      resourceName: "thing",
+      isIdle: false,
+      holder: undefined,
+      whereabouts: Promise.resolve("here"),
     });
     return answer;
   }

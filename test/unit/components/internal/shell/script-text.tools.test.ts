@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { hasProbe } from "../../../../../components/host/script/drift.ts";
+import { hasProbe } from "../../../../../components/host/script/step.ts";
 import { withVerbs } from "../../../../../components/host/script/verbs.ts";
 import { shellScript } from "../../../../../components/internal/shell/facts.ts";
 import { assignments, readScript } from "../../../../../components/internal/shell/scriptText.ts";
