@@ -12,6 +12,7 @@ import { noteHarmless } from "../internal/pulumi/independent.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { valuesAfter } from "../internal/shell/facts.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import {
@@ -341,13 +342,4 @@ const addressList = (nodes: readonly SwarmNode[]): pulumi.Output<string> =>
 
 const placeOf = ({ host: _, ...place }: SwarmNode): SwarmPlace => place;
 
-/**
- * Finds the line of a script's output that begins with `word`, and returns the rest of that line.
- * Returns an empty string if there is no such line, as in a preview with Pulumi's mocks.
- */
-const wordAfter = (text: string, word: string): string =>
-  text
-    .split("\n")
-    .find((line) => line.startsWith(`${word} `))
-    ?.slice(word.length + 1)
-    .trim() ?? "";
+const wordAfter = (text: string, word: string): string => valuesAfter(text, word)[0]?.trim() ?? "";

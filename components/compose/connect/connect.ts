@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../../host/engine/engine.ts";
-import { dockerProviderOf, providerHosts } from "../../host/engine/engineShell.ts";
+import { engineHostOf } from "../../host/engine/engineShell.ts";
 import type { SshHost } from "../../host/machines/host.ts";
 import { RemoteEngine } from "../../host/RemoteEngine.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";
@@ -64,8 +64,7 @@ async function onOwnEngine(
   project: Project,
 ): Promise<ConnectedPlan> {
   const { publishAddress = DEFAULT_PUBLISH_ADDRESS, labels = {} } = args;
-  const provider = dockerProviderOf(component);
-  const ssh = provider && providerHosts.get(provider);
+  const ssh = engineHostOf(component);
   const shell = ssh ? undefined : (await engineOf(component))?.shell;
   const connection: Connection = {
     ssh,

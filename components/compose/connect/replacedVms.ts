@@ -6,7 +6,7 @@ import {
   warnOfStandingAcceptance,
 } from "../../host/access/acceptedLosses.ts";
 import { type Holder, holderOf, vmHolderOf } from "../../host/access/vm.ts";
-import { dockerProviderOf, providerHosts } from "../../host/engine/engineShell.ts";
+import { engineHostOf } from "../../host/engine/engineShell.ts";
 import type { SshHost } from "../../host/machines/host.ts";
 import { isLab } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
@@ -78,8 +78,7 @@ async function refuseAfterFailedVm(vms: readonly (readonly [string, SshHost])[])
 
 function hostsOf({ component, args }: ProjectContext): Readonly<Record<string, SshHost>> {
   if (args.hosts) return args.hosts;
-  const provider = dockerProviderOf(component);
-  const host = provider && providerHosts.get(provider);
+  const host = engineHostOf(component);
   return host ? { "": host } : {};
 }
 

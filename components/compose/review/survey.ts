@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { isCdiName } from "../../container/args/devices.ts";
 import type { Engine } from "../../host/engine/engine.ts";
+import { valuesAfter } from "../../internal/shell/facts.ts";
 import {
   LOCAL_SHELL,
   runScript,
@@ -73,9 +74,7 @@ export async function surveyFiles(
   const printed = await runScript(shell, script, { timeoutMs }).catch((error) => {
     throw new Error(errorTail(error, 1), { cause: error });
   });
-  const lines = textOf(printed).split("\n");
-  const listed = (word: string) =>
-    lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
+  const listed = (word: string) => valuesAfter(textOf(printed), word);
   const [managedFolder] = listed("managed");
   if (managedFolder === undefined) throw new Error("the list of the host's files is incomplete");
   return {

@@ -1,5 +1,5 @@
 import type * as docker from "@pulumi/docker";
-import { dockerProviderOf, providerHosts } from "../../host/engine/engineShell.ts";
+import { engineHostOf } from "../../host/engine/engineShell.ts";
 import { isLab, recoverCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
@@ -11,8 +11,7 @@ export async function reportGoneHost(
   { component, old }: ContainerContext,
   container: docker.Container,
 ): Promise<void> {
-  const provider = dockerProviderOf(component);
-  const host = provider && providerHosts.get(provider);
+  const host = engineHostOf(component);
   if (!old || !host?.gone || isLab()) return;
   const hostName = (await valueIfKnown(host.connection.host)) ?? "HOST";
   const reason =

@@ -1,14 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { holderOf } from "../../host/access/vm.ts";
-import { dockerProviderOf, providerHosts } from "../../host/engine/engineShell.ts";
+import { engineHostOf } from "../../host/engine/engineShell.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { ContainerContext } from "./context.ts";
 
 /** Warns in a preview that replaces the VM on which the container has volumes. */
 export async function warnIfVolumesEndWithVm({ component, old }: ContainerContext): Promise<void> {
-  const provider = dockerProviderOf(component);
-  const host = provider && providerHosts.get(provider);
+  const host = engineHostOf(component);
   const holder = host && holderOf(host);
   if (!pulumi.runtime.isDryRun() || !old || !holder || !(await holder.identity).isNew) return;
   const volumes = [

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf } from "../../host/access/lastRun.ts";
 import { previewableOnNewVm } from "../../host/access/vm.ts";
 import { engineOf } from "../../host/engine/engine.ts";
-import { dockerProviderOf, providerHosts } from "../../host/engine/engineShell.ts";
+import { engineHostOf } from "../../host/engine/engineShell.ts";
 import { HostScript } from "../../host/HostScript.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../../internal/pulumi/commandProvider.ts";
@@ -71,8 +71,7 @@ export function dataVolume(
       })
     : new HostScript(`${name}-free`, { script: FREE, variables, identity: ["NAME"] }, options)
         .command;
-  const provider = dockerProviderOf(parent);
-  const onVm = previewableOnNewVm(provider && providerHosts.get(provider));
+  const onVm = previewableOnNewVm(engineHostOf(parent));
   return new docker.Volume(
     name,
     // The step above already orders the volume after the source of its name.

@@ -1,4 +1,5 @@
 import { refusal } from "../../internal/pulumi/sdk.ts";
+import { valuesAfter } from "../../internal/shell/facts.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { clientUrl, type MemberIdentity, memberLine } from "../args/settings.ts";
 
@@ -184,11 +185,7 @@ export const rosterLine = (member: RosterMember): string =>
  * data any more.
  */
 export function readRoster(text: string): Roster {
-  const valuesOf = (key: string): string[] =>
-    text
-      .split("\n")
-      .filter((line) => line.startsWith(`${key} `))
-      .map((line) => line.slice(key.length + 1));
+  const valuesOf = (key: string): string[] => valuesAfter(text, key);
   return {
     exists: (["yes", "lost"] as const).find((word) => valuesOf("exists").includes(word)) ?? "no",
     token: valuesOf("token")[0] ?? "",

@@ -76,6 +76,12 @@ export const providerHosts = new WeakMap<object, SshHost>();
 export const dockerProviderOf = (component: pulumi.Resource): pulumi.ProviderResource | undefined =>
   component.getProvider("docker:index/container:Container");
 
+/** Returns undefined unless the component's Docker provider is that of a `RemoteEngine`. */
+export function engineHostOf(component: pulumi.Resource): SshHost | undefined {
+  const provider = dockerProviderOf(component);
+  return provider && providerHosts.get(provider);
+}
+
 /**
  * Returns a shell in which the docker command reaches the engine of a component's provider. Returns
  * undefined if the engine's host is gone, or if the provider's settings are not yet known in a

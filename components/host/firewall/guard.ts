@@ -1,7 +1,8 @@
 import { type Finding, problem } from "../../internal/util/finding.ts";
 import { markAsPlaced, sh } from "../../internal/util/shell.ts";
-import { reachableRulesIn } from "./reach.ts";
+import { reachableInputRules } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
+import { packetsTo } from "./ways.ts";
 
 /** The chain that components/host/guard/rules.sh writes. */
 const GUARD_CHAIN = "dockernet-guard";
@@ -18,18 +19,12 @@ export function guardDrops(
   destination: string,
   port: string,
 ): boolean {
-  const [protocol = "", number = ""] = port.split("/");
   const packets = {
-    source: [source],
-    destination: [destination],
-    protocol: [protocol],
-    port: [number],
+    ...packetsTo(port, source, destination),
     direction: ["original"],
     in: ["any interface but the loopback"],
   };
-  const reached = firewall.chains
-    .filter(({ hook }) => hook === "input")
-    .flatMap((chain) => [...reachableRulesIn(firewall, chain, packets).rules]);
+  const reached = reachableInputRules(firewall, packets);
   return reached.find(isGuardRule)?.target === "DROP";
 }
 

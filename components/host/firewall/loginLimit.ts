@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
 import { type Finding, problem, warning } from "../../internal/util/finding.ts";
 import { managerOf, managerOfRule, openPortCaution, openPortCommand } from "./managers.ts";
-import { reachableRulesIn } from "./reach.ts";
+import { reachableInputRules } from "./reach.ts";
 import type { Firewall, Rule } from "./rules.ts";
 
 /**
@@ -40,9 +40,7 @@ export function loginLimit(
   { client, server, port }: SshConnection,
 ): Finding | undefined {
   const packets = { protocol: ["tcp"], port: [port], source: [client], destination: [server] };
-  const reached = firewall.chains
-    .filter(({ hook }) => hook === "input")
-    .flatMap((chain) => [...reachableRulesIn(firewall, chain, packets).rules]);
+  const reached = reachableInputRules(firewall, packets);
   const limit = reached.find(isRateLimit);
   if (!limit) return undefined;
   const isUfw = managerOfRule(limit) === "ufw";

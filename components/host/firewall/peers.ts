@@ -5,7 +5,7 @@ import { droppedByGuard, guardDrops } from "./guard.ts";
 import { managerOf, managerOfRule, openPortCaution, openPortCommand } from "./managers.ts";
 import { reachableRulesIn } from "./reach.ts";
 import type { Chain, Firewall } from "./rules.ts";
-import type { PacketProperties } from "./ways.ts";
+import { type PacketProperties, packetsTo } from "./ways.ts";
 
 /**
  * The traffic between two cluster hosts on one port, as seen from the host whose firewall is
@@ -31,11 +31,6 @@ export const peerFaults = (firewall: Firewall, traffic: PeerTraffic): Finding[] 
   distinctFindings([...incomingFaults(firewall, traffic), ...outgoingFaults(firewall, traffic)]);
 
 const EFFECTS = ["stops", "changes"] as const;
-
-function packetsTo(port: string, source: string, destination: string): PacketProperties {
-  const [protocol = "", number = ""] = port.split("/");
-  return { protocol: [protocol], port: [number], source: [source], destination: [destination] };
-}
 
 export function incomingFaults(
   firewall: Firewall,

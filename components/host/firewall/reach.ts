@@ -63,3 +63,8 @@ export function reachableRulesIn(
   };
   return { isOpenEnded: !decidesAll([base.name]), rules };
 }
+
+export const reachableInputRules = (firewall: Firewall, packets: PacketProperties): Rule[] =>
+  firewall.chains
+    .filter(({ hook }) => hook === "input")
+    .flatMap((chain) => [...reachableRulesIn(firewall, chain, packets).rules]);

@@ -179,3 +179,8 @@ function spanOf(text: string): { readonly first: bigint; readonly last: bigint }
     return undefined;
   }
 }
+
+export function packetsTo(port: string, source: string, destination: string): PacketProperties {
+  const [protocol = "", number = ""] = port.split("/");
+  return { protocol: [protocol], port: [number], source: [source], destination: [destination] };
+}

@@ -1,12 +1,10 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 import { providerEnvironment } from "../../host/engine/engineShell.ts";
-import { possibleUrns } from "../../internal/pulumi/sdk.ts";
-import { recordedChild } from "../../internal/state/fromSdk.ts";
 import type { BuiltImage } from "../service/builtImage.ts";
 import { ownIgnoreFileOf } from "../service/contextFiles.ts";
+import { recordedImageOf } from "../service/recordedImage.ts";
 import { dockerfilePathOf } from "../service/stagedContext.ts";
 
 // Needed by: images that releases up to 1.1.0 have built on a remote engine.
@@ -21,10 +19,7 @@ export async function rebuildTrigger(
   source: BuiltImage,
   imageName: string,
 ): Promise<{ rebuilt?: string }> {
-  const last = await recordedChild<pulumi.Unwrap<docker.RemoteImageArgs>>(
-    await possibleUrns(component),
-    "docker:index/remoteImage:RemoteImage",
-  );
+  const last = await recordedImageOf(component);
   if (last?.name !== imageName) return {};
   const trigger = { rebuilt: "true" };
   if (last.triggers?.rebuilt) return trigger;

@@ -23,6 +23,13 @@ export function readFacts(text: string): Facts {
   return { get: (key) => values.get(key)?.[0], all: (key) => values.get(key) ?? [] };
 }
 
+/** Returns the rest of each line that begins with `key` and a space. */
+export const valuesAfter = (text: string, key: string): string[] =>
+  text
+    .split("\n")
+    .filter((line) => line.startsWith(`${key} `))
+    .map((line) => line.slice(key.length + 1));
+
 /** A call to one function of a shell script that prints `KEY VALUE` facts. */
 export interface FactScript {
   readonly script: URL;

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { isPort } from "../../../internal/util/numbers.ts";
 import { expected, text } from "../../../internal/util/words.ts";
 import { portOf } from "./expectations.ts";
 
@@ -6,10 +7,7 @@ const A_TARGET = expected("a service or an address with its port, such as db:543
 const target = z
   .string(A_TARGET)
   .regex(/^\w[\w.-]*:\d{1,5}$/, { ...A_TARGET, abort: true })
-  .refine(
-    (value) => portOf(value) >= 1 && portOf(value) <= 65_535,
-    expected("a port from 1 to 65535"),
-  )
+  .refine((value) => isPort(portOf(value)), expected("a port from 1 to 65535"))
   .optional();
 
 const A_PATH = expected("a percent-encoded path such as /healthz");

@@ -1,4 +1,5 @@
 import type { Engine } from "../../../host/engine/engine.ts";
+import { valuesAfter } from "../../../internal/shell/facts.ts";
 import { readScriptWithoutComments } from "../../../internal/shell/scriptText.ts";
 import { trialLine } from "../../../internal/state/records/probe.ts";
 import { quote } from "../../../internal/util/quote.ts";
@@ -129,10 +130,8 @@ export function failedPairsOf(
   printed: string,
   explain?: ExplainCommand,
 ): FailedPair[] {
-  const lines = printed.split("\n");
-  const errors = lines.filter((line) => !line.startsWith("@"));
-  const outputOf = (key: string): string[] =>
-    lines.filter((line) => line.startsWith(`${key} `)).map((line) => line.slice(key.length + 1));
+  const errors = printed.split("\n").filter((line) => !line.startsWith("@"));
+  const outputOf = (key: string): string[] => valuesAfter(printed, key);
   return pairs.flatMap((pair, index) => {
     const own = [...errors, ...outputOf(targetKey(pair)), ...outputOf(senderKey(index))].join("\n");
     const violations =
