@@ -11,6 +11,7 @@ import type { EngineShell } from "../../internal/shell/providerShell.ts";
 import { sshOptions } from "../../internal/shell/sshOptions.ts";
 import type { PinnedLogin } from "../../internal/ssh/account.ts";
 import type { Session } from "../../internal/ssh/session.ts";
+import { cached } from "../../internal/util/objects.ts";
 import { causeOf } from "../../internal/util/userError.ts";
 import type { Answer } from "./manager.ts";
 
@@ -40,9 +41,7 @@ export async function engineOnHost(
   const login = await loginOnHost(component, host);
   const session = sessionOf(login);
   if (!login || !session) return undefined;
-  const engine = engines().get(session) ?? new Engine(engineShellFor(login), {}, session);
-  engines().set(session, engine);
-  return engine;
+  return cached(engines(), session, () => new Engine(engineShellFor(login), {}, session));
 }
 
 export async function membershipOf(component: pulumi.Resource, host: SshHost): Promise<Answer> {

@@ -5,6 +5,7 @@ import { ServiceImage } from "../../image/ServiceImage.ts";
 import { asImageId } from "../../internal/pulumi/imageIds.ts";
 import { unknown } from "../../internal/pulumi/sdk.ts";
 import { digest } from "../../internal/util/digest.ts";
+import { cached } from "../../internal/util/objects.ts";
 import type { ConnectedPlan } from "../connect/types.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
 import type { PlannedService } from "../plan/types.ts";
@@ -29,11 +30,8 @@ export function projectImages(
   dependsOn: pulumi.Resource,
 ): ProjectImages {
   const declared = new Map<string, DeclaredImage>();
-  const once = (resource: string, declare: (resource: string) => DeclaredImage): DeclaredImage => {
-    const image = declared.get(resource) ?? declare(resource);
-    declared.set(resource, image);
-    return image;
-  };
+  const once = (resource: string, declare: (resource: string) => DeclaredImage): DeclaredImage =>
+    cached(declared, resource, () => declare(resource));
   const imageOf = (service: PlannedService): DeclaredImage => {
     if (hasMark(service.declared.image))
       return { imageId: asImageId(pulumi.output(unknown as string)), isKept: async () => false };

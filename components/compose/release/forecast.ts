@@ -1,6 +1,7 @@
 import { isDown, judgeAtAGlance } from "../../container/watch/life.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
+import { cached } from "../../internal/util/objects.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import type { ProjectImages } from "../declare/images.ts";
 import {
@@ -125,9 +126,7 @@ export class Forecast {
   ): Promise<Renewal[]> {
     const perService = services.map((service) => {
       const key = `${certainty} ${service.name}`;
-      const renewals = this.renewals.get(key) ?? this.renewalsOf(service, certainty);
-      this.renewals.set(key, renewals);
-      return renewals;
+      return cached(this.renewals, key, () => this.renewalsOf(service, certainty));
     });
     return (await Promise.all(perService)).flat();
   }

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { connection, perRun } from "../../internal/pulumi/sdk.ts";
 import { LOCAL_SHELL, type SessionShell, SSH_FAILED } from "../../internal/shell/hostShell.ts";
+import { cached } from "../../internal/util/objects.ts";
 import type { CommandFailure } from "../../internal/util/run.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 import { askIn } from "./askIn.ts";
@@ -16,11 +17,9 @@ export async function askHost(host: Host, script: string): Promise<string | Erro
   if (host.kind === "local") return askIn(LOCAL_SHELL, script);
   const shell = await shellOn(host);
   if (!shell || !pulumi.runtime.isDryRun()) return shell && askIn(shell, script);
-  const answers = previewed().get(shell.session) ?? new Map();
+  const answers = cached(previewed(), shell.session, () => new Map());
   const question = JSON.stringify([shell.sudo, script]);
-  const answer = answers.get(question) ?? askIn(shell, script);
-  previewed().set(shell.session, answers.set(question, answer));
-  const result = await answer;
+  const result = await cached(answers, question, () => askIn(shell, script));
   // The session decides when to log in again.
   if (result instanceof Error && (result.cause as CommandFailure).code === SSH_FAILED)
     answers.delete(question);

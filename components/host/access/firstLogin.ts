@@ -9,6 +9,7 @@ import { isRejection } from "../../internal/ssh/response.ts";
 import type { Session } from "../../internal/ssh/session.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { type Finding, findingsInWords, withHostInFixes } from "../../internal/util/finding.ts";
+import { cached } from "../../internal/util/objects.ts";
 import { errorTail } from "../../internal/util/run.ts";
 import type { SshHost } from "../machines/host.ts";
 import { sessionOf } from "./commandLogin.ts";
@@ -61,17 +62,15 @@ async function mayStillBePrepared(host: SshHost): Promise<boolean> {
 
 function sudoProblemOf(session: Session, login: PinnedLogin): Promise<Finding | undefined> {
   const timeoutMs = Math.ceil(SUDO_MS * login.slowness);
-  const check =
-    sudoChecks().get(session) ??
+  return cached(sudoChecks(), session, () =>
     session.ask({ input: ":", sudo: true, timeoutMs }).then(
       () => undefined,
       (error) => {
         const refused = sudoRefusal(login.user, error.stderr ? errorTail(error, 1) : "");
         return refused && withHostInFixes(login.address, [refused])[0];
       },
-    );
-  sudoChecks().set(session, check);
-  return check;
+    ),
+  );
 }
 
 /**

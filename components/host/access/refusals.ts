@@ -8,6 +8,7 @@ import { keyOf } from "../../internal/shell/sshOptions.ts";
 import { sessionFor } from "../../internal/ssh/sessions.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { cached } from "../../internal/util/objects.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 import { isAway, knockIn, loginOn } from "../machines/knock.ts";
 import { endpointOf, type Machine, nameOfMachine } from "../machines/recorded.ts";
@@ -27,13 +28,11 @@ export function checkOnce(
   key: string,
   findProblem: () => Promise<string | undefined>,
 ): Promise<void> {
-  const check =
-    checks().get(key) ??
+  return cached(checks(), key, () =>
     findProblem().then((problem) => {
       if (problem !== undefined) throw refusal(forTerminal(problem));
-    });
-  checks().set(key, check);
-  return check;
+    }),
+  );
 }
 
 export const warnOnce = (warning: string, resource?: pulumi.Resource): Promise<void> =>

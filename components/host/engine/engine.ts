@@ -13,6 +13,7 @@ import type {
   InspectedVolume,
   ListedNetwork,
 } from "../../internal/util/inspected.ts";
+import { cached } from "../../internal/util/objects.ts";
 import { quote } from "../../internal/util/quote.ts";
 import { type CommandFailure, TimeoutError } from "../../internal/util/run.ts";
 import { sessionOfProvider } from "./engineSession.ts";
@@ -35,12 +36,6 @@ interface Previewed {
 }
 
 const previews = new WeakMap<object, Previewed>();
-
-function previewedOver(channel: object): Previewed {
-  const previewed = previews.get(channel) ?? { answers: new Map(), containers: new Map() };
-  previews.set(channel, previewed);
-  return previewed;
-}
 
 /**
  * Queries the Docker engine behind a Docker provider, for information that the provider does not
@@ -70,7 +65,10 @@ export class Engine extends EngineReader {
     this.environment = { ...environment, ...shell.environment };
     this.askingShell = session?.shell() ?? { ...shell, environment: this.environment };
     this.channel = session ?? this;
-    this.previewed = previewedOver(this.channel);
+    this.previewed = cached(previews, this.channel, () => ({
+      answers: new Map(),
+      containers: new Map(),
+    }));
   }
 
   /**
@@ -206,8 +204,7 @@ export class Engine extends EngineReader {
     if (!pulumi.runtime.isDryRun()) return this.ask(words);
     const { answers } = this.previewed;
     const question = JSON.stringify(words);
-    const answer = answers.get(question) ?? this.ask(words);
-    answers.set(question, answer);
+    const answer = cached(answers, question, () => this.ask(words));
     return answer.catch((error: CommandFailure) => {
       // The session decides when to log in again.
       if (error.code === SSH_FAILED) answers.delete(question);
@@ -257,8 +254,7 @@ export async function engineOf(
   provider = dockerProviderOf(component),
 ): Promise<Engine | undefined> {
   if (!connection()) return undefined;
-  if (!engines().has(provider)) engines().set(provider, findEngine(component, provider));
-  return engines().get(provider);
+  return cached(engines(), provider, () => findEngine(component, provider));
 }
 
 async function findEngine(

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { connection, perRun } from "../pulumi/sdk.ts";
+import { cached } from "../util/objects.ts";
 import type { SessionLogin } from "./login.ts";
 import { isRejection } from "./response.ts";
 import { RETRY_PAUSES_MS } from "./retries.ts";
@@ -22,9 +23,7 @@ const sessions = perRun(() => {
 /** Returns the session that this run of the Pulumi program has for a login. */
 export function sessionFor(login: SessionLogin): Session {
   const pausesMs = RETRY_PAUSES_MS[pulumi.runtime.isDryRun() ? "preview" : "update"];
-  const session = sessions().get(login.id) ?? new Session(login, pausesMs);
-  sessions().set(login.id, session);
-  return session;
+  return cached(sessions(), login.id, () => new Session(login, pausesMs));
 }
 
 /**

@@ -3,6 +3,7 @@ import { probesOn } from "../../../internal/pulumi/probing.ts";
 import { connection, valueIfKnown, watchFailures } from "../../../internal/pulumi/sdk.ts";
 import { recordedState } from "../../../internal/state/fromSdk.ts";
 import type { Issue } from "../../../internal/state/records/vm.ts";
+import { cached } from "../../../internal/util/objects.ts";
 import { hasTrustedId, type SshHost } from "../../machines/host.ts";
 import { machineOf } from "../../machines/recorded.ts";
 import { expectedTraces } from "../../machines/traces.ts";
@@ -39,24 +40,18 @@ export const hasReplaced = (now: Identity, serial: string): boolean =>
 
 const identities = new WeakMap<pulumi.CustomResource, Promise<Identity>>();
 
-function once(resource: pulumi.CustomResource, find: () => Promise<Identity>): Promise<Identity> {
-  const identity = identities.get(resource) ?? find();
-  identities.set(resource, identity);
-  return identity;
-}
-
 /**
  * Identifies the host's VM, and waits until a new VM has booted. The first call for a VM declares
  * the VM's steps, with the login of that call's host. Resolves to undefined for a host without a VM.
  */
 export async function identifyVm(host: SshHost): Promise<Identity | undefined> {
   const { resource: vm } = host;
-  return vm && once(vm, () => findVm(host, vm));
+  return vm && cached(identities, vm, () => findVm(host, vm));
 }
 
 /** A program cannot know where a disk is mounted, so only Pulumi's steps identify a disk. */
 export function identifyStorage(storage: pulumi.CustomResource): Promise<Identity> {
-  return once(storage, async () => {
+  return cached(identities, storage, async () => {
     const { id, isSkipped } = await idOf(storage);
     const issued = isKnownById(storage)
       ? undefined
