@@ -7,6 +7,7 @@ import { gated, gatedExceptInPreview, withoutDependencies } from "../internal/pu
 import { ownLabels } from "../internal/pulumi/ownLabels.ts";
 import { refusal } from "../internal/pulumi/sdk.ts";
 import { recordedOfType } from "../internal/state/fromSdk.ts";
+import { REMOTE_COMMAND } from "../internal/state/resource.ts";
 import { networkNameProblem } from "../internal/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../internal/util/labelLines.ts";
 import { reservedProblem } from "../internal/util/ranges.ts";
@@ -61,7 +62,6 @@ export interface OverlayNetworkArgs {
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
-const REMOTE_SCRIPT = "command:remote:Command";
 /** Pattern of a Docker object id. */
 const NETWORK_ID = "[0-9a-f]{64}";
 
@@ -219,8 +219,8 @@ function addressVariables({ engines }: Overlay, engineIndex: number) {
  */
 const formerCreator = (component: pulumi.Resource, name: string): pulumi.Output<pulumi.Alias> =>
   component.urn.apply(async (urn) => {
-    const prefix = childUrn(urn, REMOTE_SCRIPT, `${name}@`);
-    const former = (await recordedOfType(REMOTE_SCRIPT)).find((each) =>
+    const prefix = childUrn(urn, REMOTE_COMMAND, `${name}@`);
+    const former = (await recordedOfType(REMOTE_COMMAND)).find((each) =>
       each.urn.startsWith(prefix),
     );
     return former ? { name: nameIn(former.urn) } : {};
@@ -231,12 +231,9 @@ function overlayProblem({
   subnet,
   mtu,
   labels,
-}: {
-  readonly networkName: string;
-  readonly subnet: string;
-  readonly mtu: number;
-  readonly labels: Readonly<Record<string, string>>;
-}): string | undefined {
+}: pulumi.Unwrap<Required<Omit<OverlayNetworkArgs, "engines" | "clusterToken">>>):
+  | string
+  | undefined {
   return (
     reservedProblem(subnet) ??
     networkNameProblem(networkName) ??

@@ -342,4 +342,5 @@ const addressList = (nodes: readonly SwarmNode[]): pulumi.Output<string> =>
 
 const placeOf = ({ host: _, ...place }: SwarmNode): SwarmPlace => place;
 
+/** Returns an empty string if no line begins with `word`, as in a preview with Pulumi's mocks. */
 const wordAfter = (text: string, word: string): string => valuesAfter(text, word)[0]?.trim() ?? "";

@@ -1,3 +1,5 @@
+import type { types } from "@pulumi/docker";
+import type { Unwrap } from "@pulumi/pulumi";
 import {
   type AnonymousVolume,
   ComposeRecord,
@@ -53,21 +55,10 @@ interface RecordedContainer {
   /** The id of the container that was ready last. */
   readonly readyId?: string | undefined;
   readonly anonymousVolumes: readonly AnonymousVolume[];
-  readonly binds: readonly RecordedMount[];
+  readonly binds: readonly Unwrap<types.input.ContainerVolume>[];
   /** The mounts with options such as `nocopy`, which the provider takes in another input. */
-  readonly mounts: readonly {
-    readonly type: string;
-    readonly source?: string;
-    readonly readOnly?: boolean;
-  }[];
+  readonly mounts: readonly Unwrap<types.input.ContainerMount>[];
   readonly labels: readonly { readonly label: string; readonly value: string }[];
-}
-
-interface RecordedMount {
-  readonly hostPath?: string;
-  readonly volumeName?: string;
-  readonly containerPath?: string;
-  readonly readOnly?: boolean;
 }
 
 interface RecordedObject {

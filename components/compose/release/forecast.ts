@@ -2,7 +2,6 @@ import { isDown, judgeAtAGlance } from "../../container/watch/life.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import { cached } from "../../internal/util/objects.ts";
-import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import type { ProjectImages } from "../declare/images.ts";
 import {
   joinedService,
@@ -18,6 +17,7 @@ import type {
   PlannedSite,
 } from "../plan/types.ts";
 import type { TrialNetwork } from "../prove/start/script.ts";
+import type { Surroundings } from "../prove/surroundings.ts";
 import type { Survey } from "../review/types.ts";
 import { isOverlayFull } from "./fullOverlay.ts";
 import type { Outcomes } from "./outcomes.ts";
@@ -38,9 +38,7 @@ export interface StayingNetwork extends TrialNetwork {
   readonly isFullOverlay: boolean;
 }
 
-export interface ForecastArgs {
-  readonly context: ProjectContext;
-  readonly connected: ConnectedPlan;
+export interface ForecastArgs extends Surroundings {
   readonly surveys: ReadonlyMap<PlannedSite, Survey>;
   readonly images: ProjectImages;
 }

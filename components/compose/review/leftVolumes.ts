@@ -1,3 +1,4 @@
+import type { AnonymousVolume } from "../../internal/state/records/container.ts";
 import type { ComposeModel } from "../model/types.ts";
 import { firstContainerOf, type History, serviceOf } from "../plan/history.ts";
 import { volumeNamesOf } from "../plan/stores.ts";
@@ -7,16 +8,11 @@ import type { RuleInput } from "./types.ts";
 // A volume outlives its container. Only the container's resource knows the names of its anonymous
 // volumes, so the user must learn these names before the resource is deleted.
 
-interface MountedVolume {
-  readonly source: string;
-  readonly target: string;
-}
-
 /** Returns the edits that mount anonymous volumes by name, unless the file names them already. */
 export function namingAdvice(
   model: ComposeModel,
   service: string,
-  volumes: readonly MountedVolume[],
+  volumes: readonly Pick<AnonymousVolume, "source" | "target">[],
 ): string[] {
   const named = Object.values(model.volumes ?? {}).map(({ name }) => name);
   return volumes

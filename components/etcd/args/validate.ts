@@ -120,13 +120,7 @@ const prefixProblem = (prefix: string) =>
       `for the etcd cluster, got ${JSON.stringify(prefix)}`;
 
 /** Returns an error message if the rotation label or the certificates' lifetime is invalid. */
-function certificatesProblem({
-  rotation,
-  days,
-}: {
-  readonly rotation: string;
-  readonly days: number;
-}) {
+function certificatesProblem({ rotation, days }: pulumi.Unwrap<Cluster["validity"]>) {
   if (!/^[\w.-]{0,64}$/.test(rotation)) {
     return (
       "expected only letters, digits, dots, hyphens and underscores for the rotation, " +

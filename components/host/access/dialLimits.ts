@@ -15,17 +15,11 @@ const LONGEST_PAUSE_SEC = 5;
  */
 const RETRIES = 4;
 
-/** The command provider's SSH connection limits: how many attempts, and how long each may take. */
-export interface DialLimits {
-  readonly dialErrorLimit: number;
-  readonly perDialTimeout: number;
-}
-
 /**
  * Returns the SSH connection limits for a host that needs up to `bootSec` seconds to boot. If the
  * host drops connection attempts instead of refusing them, each attempt adds up to 3 seconds.
  */
-export function dialLimits(bootSec = 0): DialLimits {
+export function dialLimits(bootSec = 0): Record<"dialErrorLimit" | "perDialTimeout", number> {
   let retries = 0;
   let pausedSec = 0;
   while (retries < RETRIES || pausedSec < bootSec) {

@@ -96,15 +96,14 @@ async function probeTargetOf(step: Step, last: ScriptRun): Promise<ProbeTarget> 
  * started a host that was off.
  */
 function beginProbe(place: ProbeTarget, script: string) {
-  const question = { place, script };
   const { changes } = probeRunState();
-  const first = runDriftProbe(question);
+  const first = runDriftProbe(place, script);
   return {
     withdraw: first.withdraw,
     latest: async (): Promise<DriftProbeAnswer> => {
       if (probeRunState().changes === changes) return first.answer;
       first.withdraw();
-      return isDrift(await first.answer) ? first.answer : runDriftProbe(question).answer;
+      return isDrift(await first.answer) ? first.answer : runDriftProbe(place, script).answer;
     },
   };
 }

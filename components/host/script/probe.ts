@@ -52,13 +52,7 @@ const batches = perRun(() => new Map<string, Question[]>());
  * Runs a host script's drift probe, which is the script's function `holds`. The probes of one host
  * share a shell and run in parallel.
  */
-export function runDriftProbe({
-  script,
-  place,
-}: {
-  readonly script: string;
-  readonly place: ProbeTarget;
-}) {
+export function runDriftProbe(place: ProbeTarget, script: string) {
   let settle: Question["settle"] = () => undefined;
   const answer = new Promise<DriftProbeAnswer>((resolve) => {
     settle = resolve;

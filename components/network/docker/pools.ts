@@ -11,11 +11,7 @@ export interface NetworkSubnets {
 }
 
 /** One subnet of a network, in the form that the Docker provider's `ipamConfigs` takes. */
-export interface Pool {
-  readonly subnet?: string;
-  readonly gateway?: string;
-  readonly ipRange?: string;
-}
+export type Pool = Omit<NetworkSubnets, "ipv6">;
 
 /** Returns an error message if the subnets, gateway or range are invalid; undefined otherwise. */
 export function poolProblem({

@@ -21,7 +21,7 @@ import {
   parseHostAddresses,
   type SurveyedNode,
 } from "./addresses.ts";
-import type { HostedNode } from "./settings.ts";
+import type { SwarmNode } from "./settings.ts";
 
 const ADDRESSES = readScript(new URL("addresses.sh", import.meta.url));
 
@@ -33,7 +33,7 @@ const ADDRESSES = readScript(new URL("addresses.sh", import.meta.url));
 export async function checkAddresses(
   cluster: pulumi.Resource,
   name: string,
-  nodes: readonly HostedNode[],
+  nodes: readonly SwarmNode[],
   opts: pulumi.ComponentResourceOptions = {},
 ): Promise<void> {
   const alive = nodes.filter(({ host }) => !isGone(host));
@@ -55,7 +55,7 @@ export async function checkAddresses(
 async function survey(
   cluster: pulumi.Resource,
   name: string,
-  { nodeName, role, host, address, dataAddress = address }: HostedNode,
+  { nodeName, role, host, address, dataAddress = address }: SwarmNode,
 ): Promise<SurveyedNode | undefined> {
   const declared = await valueIfKnown({ nodeName, role, address, dataAddress });
   if (!declared) return undefined;
@@ -78,7 +78,7 @@ async function survey(
 }
 
 /** An address that is an output may come from a resource that changes the network, as a VPN does. */
-export const hasPlainAddresses = (nodes: readonly HostedNode[]): boolean =>
+export const hasPlainAddresses = (nodes: readonly SwarmNode[]): boolean =>
   nodes.every(({ address, dataAddress, host }) =>
     isPlain([address, dataAddress, host.kind === "ssh" && host.connection.host]),
   );

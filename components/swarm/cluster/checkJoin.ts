@@ -8,11 +8,11 @@ import { failInStep } from "../../internal/pulumi/failingStep.ts";
 import { connection, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { findingsInWords } from "../../internal/util/finding.ts";
 import { PORTS } from "../../internal/util/ports.ts";
-import type { HostedNode } from "./settings.ts";
+import type { SwarmNode } from "./settings.ts";
 
 interface Join {
-  readonly node: HostedNode;
-  readonly manager: HostedNode;
+  readonly node: SwarmNode;
+  readonly manager: SwarmNode;
   /** Known once the manager listens, and its guard admits the node. */
   readonly clusterId: pulumi.Output<string>;
   readonly dataPort: pulumi.Output<number>;
@@ -41,7 +41,7 @@ export async function checkJoin(
   await failInStep(cluster, `${step}-join`, `${node.nodeName} can join the swarm`, reason);
 }
 
-const pathEndOf = async ({ nodeName, address, host }: HostedNode): Promise<PathEnd> => ({
+const pathEndOf = async ({ nodeName, address, host }: SwarmNode): Promise<PathEnd> => ({
   name: nodeName,
   address: (await valueIfKnown(address)) ?? "",
   async run(script) {

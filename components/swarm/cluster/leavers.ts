@@ -3,7 +3,7 @@ import { lastRunOf } from "../../host/access/lastRun.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
 import { SwarmNodeRecord, SwarmRolesRecord } from "../../internal/state/records/swarm.ts";
 import { type StoredResource, stepNameOf } from "../../internal/state/resource.ts";
-import type { HostedNode } from "./settings.ts";
+import type { SwarmNode } from "./settings.ts";
 
 /**
  * Returns the nodes that roles.sh must remove. That script knows its own nodes by a label, which a node
@@ -12,8 +12,8 @@ import type { HostedNode } from "./settings.ts";
 export async function leaverIdsOf(
   cluster: pulumi.Resource,
   name: string,
-  nodes: readonly HostedNode[],
-  { host }: HostedNode,
+  nodes: readonly SwarmNode[],
+  { host }: SwarmNode,
 ): Promise<readonly string[]> {
   const ids = undeclaredNodeIds(await recordedState(), name, nodes);
   if (ids.length > 0) return ids;
@@ -26,7 +26,7 @@ export async function leaverIdsOf(
 export function undeclaredNodeIds(
   state: readonly StoredResource[],
   name: string,
-  nodes: readonly Pick<HostedNode, "nodeName">[],
+  nodes: readonly Pick<SwarmNode, "nodeName">[],
 ): string[] {
   const declared = nodes.map(({ nodeName }) => `${name}-${nodeName}`);
   // The name of another swarm may begin with this swarm's name, so the ids must match too. A

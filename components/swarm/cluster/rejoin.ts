@@ -14,7 +14,7 @@ import { SwarmRejoinRecord } from "../../internal/state/records/swarm.ts";
 import { isStepOf, stepNameOf } from "../../internal/state/resource.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { hasPlainAddresses } from "./checkAddresses.ts";
-import { addressPairOf, type HostedNode } from "./settings.ts";
+import { addressPairOf, type SwarmNode } from "./settings.ts";
 import { type AskedSurvivor, askSurvivors, recordOfNode } from "./survivors.ts";
 import { chooseWayBack, type WayBack } from "./wayBack.ts";
 
@@ -25,8 +25,8 @@ const MANAGER_TOKEN = "docker swarm join-token --quiet manager </dev/null";
 interface Rejoin {
   readonly cluster: pulumi.Resource;
   readonly name: string;
-  readonly nodes: readonly HostedNode[];
-  readonly first: HostedNode;
+  readonly nodes: readonly SwarmNode[];
+  readonly first: SwarmNode;
   /** The variables that rejoin.sh shares with node.sh. */
   readonly variables: Variables;
   readonly clusterOptions: pulumi.ComponentResourceOptions | undefined;
@@ -57,10 +57,10 @@ export async function declareRejoin(rejoin: Rejoin): Promise<HostScript | undefi
 }
 
 /** Each new machine gets a step of its own, because only the creation of a step joins the swarm. */
-const stepName = (name: string, { nodeName }: HostedNode, number: number): string =>
+const stepName = (name: string, { nodeName }: SwarmNode, number: number): string =>
   `${name}-rejoin-of-${nodeName}-${number}`;
 
-async function lastStepNumber(name: string, first: HostedNode): Promise<number> {
+async function lastStepNumber(name: string, first: SwarmNode): Promise<number> {
   const numbers = (await recordedState())
     .filter((each) => isStepOf("SwarmCluster", each))
     .map(stepNameOf)

@@ -9,7 +9,7 @@ import { refusal } from "../../internal/pulumi/sdk.ts";
 import { SwarmNodeRecord, SwarmRolesRecord } from "../../internal/state/records/swarm.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { leaveStep } from "./addresses.ts";
-import type { HostedNode } from "./settings.ts";
+import type { SwarmNode } from "./settings.ts";
 
 // The engine of a node that the managers have removed would wait for the managers for ever.
 
@@ -29,7 +29,7 @@ interface RemovedNode {
 export async function findRemovedNodes(
   cluster: pulumi.Resource,
   name: string,
-  nodes: readonly HostedNode[],
+  nodes: readonly SwarmNode[],
 ): Promise<ReadonlyMap<string, string>> {
   const lastRun = (step: string, host: Host) => lastRunOf(`${name}-${step}`, host, cluster);
   const manager = nodes.find(({ role }) => role === "manager");
@@ -37,7 +37,7 @@ export async function findRemovedNodes(
   const removalOf = manager && roles && removalFinder(manager, roles);
 
   const variables = new Map<string, string>();
-  const refused: HostedNode[] = [];
+  const refused: SwarmNode[] = [];
   for (const node of nodes.filter((each) => each !== manager)) {
     const last = await lastRun(node.nodeName, node.host);
     // Another value would make the next update run node.sh again.
@@ -56,7 +56,7 @@ export async function findRemovedNodes(
   return variables;
 }
 
-function messageFor(removed: readonly HostedNode[]): string {
+function messageFor(removed: readonly SwarmNode[]): string {
   const names = removed.map(({ nodeName }) => nodeName).join(", ");
   const lines = [
     `the swarm has removed the node of ${names}, whose engine must leave before it can join again. That keeps all data:`,
@@ -67,14 +67,11 @@ function messageFor(removed: readonly HostedNode[]): string {
 }
 
 /** The state cannot rule a removal out, because the run that has removed a node may be unrecorded. */
-function removalFinder(manager: HostedNode, roles: ScriptRun) {
+function removalFinder(manager: SwarmNode, roles: ScriptRun) {
   const listed = SwarmRolesRecord.read(roles)?.nodes.map(({ nodeName }) => nodeName) ?? [];
   let listing: ReturnType<typeof askHost> | undefined;
 
-  return async (
-    node: HostedNode,
-    last: ScriptRun | undefined,
-  ): Promise<RemovedNode | undefined> => {
+  return async (node: SwarmNode, last: ScriptRun | undefined): Promise<RemovedNode | undefined> => {
     if (isGone(manager.host) || isGone(node.host)) return undefined;
     if (!probesOn() && last && listed.includes(node.nodeName)) return undefined;
     listing ??= askHost(manager.host, ALL_NODES);

@@ -11,7 +11,7 @@ import { recordedState } from "../../internal/state/fromSdk.ts";
 import { GuardRecord } from "../../internal/state/records/host.ts";
 import { isPublic } from "../../internal/util/ranges.ts";
 import { nameIn } from "../../internal/util/urn.ts";
-import type { HostedNode } from "./settings.ts";
+import type { SwarmNode } from "./settings.ts";
 
 // A VM that is replaced new first runs until the end of the update, and may lead the swarm. The
 // guard of a public address admits only the recorded nodes, so the successor could not reach that
@@ -22,13 +22,13 @@ import type { HostedNode } from "./settings.ts";
 export async function refuseManagersReplacedNewFirst(
   cluster: pulumi.Resource,
   name: string,
-  nodes: readonly HostedNode[],
+  nodes: readonly SwarmNode[],
 ): Promise<void> {
   const managers = nodes.filter(({ role, host }) => role === "manager" && !isGone(host));
   await Promise.all(managers.map((manager) => checkOrder(cluster, name, manager)));
 }
 
-async function checkOrder(cluster: pulumi.Resource, name: string, node: HostedNode): Promise<void> {
+async function checkOrder(cluster: pulumi.Resource, name: string, node: SwarmNode): Promise<void> {
   const { nodeName, host, address } = node;
   const vm = vmOf(host);
   if (!vm || (typeof address === "string" && !isPublic(address))) return;
@@ -60,7 +60,7 @@ async function checkOrder(cluster: pulumi.Resource, name: string, node: HostedNo
 async function shutsOutSuccessor(
   cluster: pulumi.Resource,
   name: string,
-  { nodeName, host, address }: HostedNode,
+  { nodeName, host, address }: SwarmNode,
 ): Promise<boolean> {
   const last = await lastRunOf(`${name}-guard-of-${nodeName}`, host, cluster);
   const { addresses = [], admitted = [] } = GuardRecord.read(last) ?? {};

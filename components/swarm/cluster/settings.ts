@@ -53,8 +53,6 @@ export interface SwarmNode extends SwarmPlace {
   readonly host: Host;
 }
 
-export type HostedNode = SwarmPlace & { readonly host: Host };
-
 /**
  * Maximum number of managers in a swarm. Docker's documentation advises against more, because each
  * write has to wait for more replies.

@@ -10,14 +10,14 @@ import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { SwarmNodeRecord, SwarmRoleRecord } from "../../internal/state/records/swarm.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { PORTS } from "../../internal/util/ports.ts";
-import type { HostedNode } from "./settings.ts";
+import type { SwarmNode } from "./settings.ts";
 import type { Survivor } from "./wayBack.ts";
 
-export type AskedSurvivor = Survivor & HostedNode;
+export type AskedSurvivor = Survivor & SwarmNode;
 
 /** What the state has recorded about a declared node. */
 interface NodeRecord {
-  readonly node: HostedNode;
+  readonly node: SwarmNode;
   readonly isOnRecordedMachine: boolean;
   readonly address: string | undefined;
   readonly clusterId: string | undefined;
@@ -27,7 +27,7 @@ interface NodeRecord {
 export async function recordOfNode(
   cluster: pulumi.Resource,
   name: string,
-  node: HostedNode,
+  node: SwarmNode,
 ): Promise<NodeRecord> {
   const { nodeName, host } = node;
   const lastRun = (step: string) => lastRunOf(`${name}-${step}`, host, cluster);
@@ -55,7 +55,7 @@ async function isMachineOfRun(host: Host, last: ScriptRun): Promise<boolean> {
 export async function hasSurvivingManager(
   cluster: pulumi.Resource,
   name: string,
-  nodes: readonly HostedNode[],
+  nodes: readonly SwarmNode[],
 ): Promise<boolean> {
   const records = await Promise.all(nodes.map((node) => recordOfNode(cluster, name, node)));
   return records.some(({ isOnRecordedMachine, wasManager }) => isOnRecordedMachine && wasManager);
@@ -64,7 +64,7 @@ export async function hasSurvivingManager(
 /** Asks the nodes beside `first` that the state records on their present machines. */
 export async function askSurvivors(
   records: readonly NodeRecord[],
-  first: HostedNode,
+  first: SwarmNode,
 ): Promise<AskedSurvivor[]> {
   const survivors = records.filter(
     ({ node, isOnRecordedMachine }) => isOnRecordedMachine && node !== first && !isGone(node.host),

@@ -1,8 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Variables } from "../../../host/access/lastRun.ts";
 import { isUnknown, valueWithUnknowns } from "../../../internal/pulumi/sdk.ts";
 import { MARK, markOf, nameInMark } from "./marks.ts";
-
-type Variables = Readonly<Record<string, pulumi.Input<string>>>;
 
 export type Fill = (text: string) => pulumi.Input<string>;
 

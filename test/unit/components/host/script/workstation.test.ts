@@ -84,10 +84,7 @@ describe("a workstation without GNU tools", function () {
   });
 
   it("can run a drift probe", async () => {
-    const { answer } = runDriftProbe({
-      script: withVerbs("holds() { drifted gone; }"),
-      place: { slowness: 1 },
-    });
+    const { answer } = runDriftProbe({ slowness: 1 }, withVerbs("holds() { drifted gone; }"));
     assert.deepEqual(await answer, { kind: "drifted", reason: "gone" });
   });
 
