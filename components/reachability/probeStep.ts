@@ -1,7 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../internal/pulumi/commandProvider.ts";
-import { gated } from "../internal/pulumi/gated.ts";
+import { gated, secretIf } from "../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../internal/pulumi/onDemand.ts";
 import { possibleUrns, unknown } from "../internal/pulumi/sdk.ts";
 import type { EngineShell } from "../internal/shell/providerShell.ts";
@@ -56,11 +56,9 @@ export function declareProbe(
     );
   }
   const { shell } = plan;
-  const guarded = <T>(value: T): pulumi.Input<T> =>
-    shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
   const args = {
-    interpreter: guarded([...shell.interpreter]),
-    environment: guarded(shell.environment),
+    interpreter: secretIf(shell.isSecret, [...shell.interpreter]),
+    environment: secretIf(shell.isSecret, shell.environment),
     // A new attempt number makes Pulumi rerun a failed probe whose script is unchanged.
     create: `sh -s probe ${runCountOf(plan.last) + 1}`,
     stdin: gated(plan.script, inputs),

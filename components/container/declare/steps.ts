@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
+import { secretIf } from "../../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { valueIfKnown, withFinalTransformation } from "../../internal/pulumi/sdk.ts";
 import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
@@ -52,13 +53,6 @@ export function declareContainerStep<Args extends object, Made>(
   );
 }
 
-/**
- * Marks `value` as secret if the engine's connection settings are secret. Use this for inputs that
- * reveal how to reach the engine.
- */
-const asSecretAsEngine = <T>({ engine }: ContainerContext, value: T): pulumi.Input<T> =>
-  engine?.shell.isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
-
 const FUNCTIONS = readScriptWithoutComments(new URL("../watch/repair.sh", import.meta.url));
 
 /**
@@ -76,10 +70,11 @@ export async function runRepairStep(
   const last = await recordedStep(context, suffix);
   if (commands.length === 0 && !last) return;
   context.isRepaired = true;
-  const { interpreter = [], environment = {} } = context.engine?.shell ?? {};
+  // The shell reveals how to reach the engine, and so is as secret as the provider's settings.
+  const { interpreter = [], environment = {}, isSecret } = context.engine?.shell ?? {};
   const inputs = {
-    interpreter: asSecretAsEngine(context, [...interpreter]),
-    environment: asSecretAsEngine(context, environment),
+    interpreter: secretIf(isSecret, [...interpreter]),
+    environment: secretIf(isSecret, environment),
     create: `sh -s ${suffix} ${runCountOf(last) + 1}`,
     stdin: [FUNCTIONS, ...commands].join("\n"),
     logging: "stderr" as const,

@@ -41,3 +41,6 @@ export function withoutDependencies<T>(value: pulumi.Input<T>): pulumi.Output<T>
   );
   return pulumi.output(detached) as pulumi.Output<T>;
 }
+
+export const secretIf = <T>(isSecret: boolean | undefined, value: T): pulumi.Input<T> =>
+  isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;

@@ -2,6 +2,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { isLab } from "../../../internal/pulumi/commandLines.ts";
 import { commandOptions } from "../../../internal/pulumi/commandProvider.ts";
+import { secretIf } from "../../../internal/pulumi/gated.ts";
 import { logWarning } from "../../../internal/pulumi/log.ts";
 import { connection, possibleUrns, refusal, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
 import { awaitSharedLogin } from "../../../internal/shell/sharedLogin.ts";
@@ -163,11 +164,9 @@ async function declareCleanUp(
   // Each workstation has another login, so only a trial changes the step. A host that is gone has
   // nothing to remove.
   const ignoreChanges = trial || ssh?.gone ? [] : ["delete", "stdin"];
-  const inputs = trial && { delete: "sh -s", stdin: asSecretAsEngine(trial) };
+  const stdin = trial && secretIf(trial.engine.shell.isSecret, cleanUpScript(trial));
+  const inputs = trial && { delete: "sh -s", stdin };
   const stepOptions = { ...commandOptions(component), parent: component, dependsOn, ignoreChanges };
   const step = new local.Command(`${name}${suffix}`, inputs ?? {}, stepOptions);
   if (trial) await valueIfKnown(step.urn);
 }
-
-const asSecretAsEngine = (trial: StartTrial): pulumi.Input<string> =>
-  trial.engine.shell.isSecret ? pulumi.secret(cleanUpScript(trial)) : cleanUpScript(trial);
