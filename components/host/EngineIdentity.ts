@@ -29,7 +29,6 @@ export class EngineIdentity extends pulumi.ComponentResource {
     new HostScript(
       name,
       {
-        host: { kind: "local" },
         script: new URL("identity/identity.sh", import.meta.url),
         variables: {
           ...OwnerRecord.write({ owner: ownerOf(args.identity) }),

@@ -14,8 +14,6 @@ export interface SshKeyArgs {
   readonly file?: pulumi.Input<string>;
 }
 
-const WORKSTATION = { kind: "local" } as const;
-
 /**
  * An ed25519 key pair without a passphrase (ssh-keygen(1)), generated once and stored encrypted in
  * the Pulumi state.
@@ -44,7 +42,6 @@ export class SshKey extends pulumi.ComponentResource {
     const pair = new HostScript(
       name,
       {
-        host: WORKSTATION,
         script: new URL("key/generate.sh", import.meta.url),
         variables: {},
         expected:
@@ -72,7 +69,6 @@ export class SshKey extends pulumi.ComponentResource {
     const script = new HostScript(
       `${name}-file`,
       {
-        host: WORKSTATION,
         script: new URL("key/file.sh", import.meta.url),
         variables: { FILE: file, KEY: this.privateKey },
         identity: ["FILE"],

@@ -66,7 +66,6 @@ export class ImageCopy extends pulumi.ComponentResource {
     const sent = new HostScript(
       `${name}-sent`,
       {
-        host: { kind: "local" },
         reaches: args.host,
         script: new URL("copy/send.sh", import.meta.url),
         variables: {

@@ -174,7 +174,6 @@ export class PracticeNode extends pulumi.ComponentResource {
     const ready = new HostScript(
       name,
       {
-        host: { kind: "local" },
         script: new URL("node/ready.sh", import.meta.url),
         variables: {
           CONTAINER: args.containerName,

@@ -103,7 +103,6 @@ export class PracticeVm extends pulumi.ComponentResource {
     const machine = new HostScript(
       name,
       {
-        host: { kind: "local" },
         script: new URL("vm/vm.sh", import.meta.url),
         variables: {
           NAME: args.vmName,
@@ -131,7 +130,6 @@ export class PracticeVm extends pulumi.ComponentResource {
     const ready = new HostScript(
       `${name}-ready`,
       {
-        host: { kind: "local" },
         script: new URL("vm/ready.sh", import.meta.url),
         variables: {
           NAME: args.vmName,

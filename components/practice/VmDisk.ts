@@ -33,7 +33,6 @@ export class VmDisk extends pulumi.ComponentResource {
     const disk = new HostScript(
       name,
       {
-        host: { kind: "local" },
         script: new URL("vm/disk.sh", import.meta.url),
         variables: { IMAGE: args.image },
         determinedBy: ["IMAGE"],

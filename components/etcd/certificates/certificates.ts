@@ -35,7 +35,7 @@ export function issueCertificates(
   token: pulumi.Output<string>,
 ): Certificates | undefined {
   if (!cluster.tls) return undefined;
-  const { component, identities, validity, options } = cluster;
+  const { identities, validity, options } = cluster;
   const name = `${cluster.name}-certificates`;
   const identity = { token, rotation: validity.rotation };
   const settings = {
@@ -46,8 +46,6 @@ export function issueCertificates(
     DAYS: validity.days.apply(String),
   };
   const warned = warnOfExpiry(cluster, name, settings);
-  // Each clock costs an SSH login, so the clocks are read only when they matter.
-  const readClocks = () => readHostClocks(cluster.members, component);
   const { stdout } = new HostScript(
     name,
     {
@@ -56,7 +54,7 @@ export function issueCertificates(
         ...settings,
         ...EtcdCertificatesRecord.write({
           ...identity,
-          discarded: warned.then(() => checkClocks(name, settings, readClocks, component)),
+          discarded: warned.then(() => checkClocks(cluster, name, settings)),
           keepsCa: mustKeepCa(cluster, name),
         }),
       },
@@ -120,12 +118,11 @@ async function warnOfExpiry(
  * issued.
  */
 async function checkClocks(
+  { component, members }: Cluster,
   name: string,
   settings: Variables,
-  readClocks: () => Promise<readonly HostClock[]>,
-  cluster: pulumi.Resource | undefined,
 ): Promise<string> {
-  const last = await lastRunOf(name, { kind: "local" }, cluster);
+  const last = await lastRunOf(name, { kind: "local" }, component);
   const printed = last?.output ?? "";
   // DISCARDED lists the serial numbers of the certificates to replace. Keep its previous value even
   // after the replacement, because clearing the variable would make the next update run
@@ -136,17 +133,18 @@ async function checkClocks(
   if (hasSameSettings && serialsNotValidYet(printed, nowSec(), []).length === 0)
     return discardedBefore;
 
-  const clocks = await readClocks();
+  // Each clock costs an SSH login, so the clocks are read only when they matter.
+  const clocks = await readHostClocks(members, component);
   const offsets = clocks.map(({ offsetSec }) => offsetSec);
   const serials = serialsNotValidYet(printed, nowSec(), offsets);
   if (hasSameSettings && serials.length === 0) return discardedBefore;
 
   const problem = clocksProblem(clocks, Number(await valueIfKnown(settings.DAYS)));
-  if (problem) throw refusal(problem, cluster);
+  if (problem) throw refusal(problem, component);
   if (serials.length === 0) return discardedBefore;
   await reportDrift(
     "etcd's certificates are not valid yet, because a wrong clock issued them; up replaces them",
-    cluster,
+    component,
   );
   return serials.join(" ");
 }

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { askHost } from "../../host/access/ask.ts";
 import { lastRunOf } from "../../host/access/lastRun.ts";
-import { type Host, isGone } from "../../host/machines/host.ts";
+import { isGone } from "../../host/machines/host.ts";
 import { upCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { probesOn } from "../../internal/pulumi/probing.ts";
@@ -31,15 +31,14 @@ export async function findRemovedNodes(
   name: string,
   nodes: readonly SwarmNode[],
 ): Promise<ReadonlyMap<string, string>> {
-  const lastRun = (step: string, host: Host) => lastRunOf(`${name}-${step}`, host, cluster);
   const manager = nodes.find(({ role }) => role === "manager");
-  const roles = manager && (await lastRun("roles", manager.host));
+  const roles = manager && (await lastRunOf(`${name}-roles`, manager.host, cluster));
   const removalOf = manager && roles && removalFinder(manager, roles);
 
   const variables = new Map<string, string>();
   const refused: SwarmNode[] = [];
   for (const node of nodes.filter((each) => each !== manager)) {
-    const last = await lastRun(node.nodeName, node.host);
+    const last = await lastRunOf(`${name}-${node.nodeName}`, node.host, cluster);
     // Another value would make the next update run node.sh again.
     variables.set(node.nodeName, SwarmNodeRecord.read(last)?.removedId ?? "");
     const removed = await removalOf?.(node, last);

@@ -30,10 +30,10 @@ export async function recordOfNode(
   node: SwarmNode,
 ): Promise<NodeRecord> {
   const { nodeName, host } = node;
-  const lastRun = (step: string) => lastRunOf(`${name}-${step}`, host, cluster);
-  const last = await lastRun(nodeName);
+  const last = await lastRunOf(`${name}-${nodeName}`, host, cluster);
   const recorded = SwarmNodeRecord.read(last);
-  const role = SwarmRoleRecord.read(await lastRun(`role-of-${nodeName}`))?.role ?? node.role;
+  const roleRun = await lastRunOf(`${name}-role-of-${nodeName}`, host, cluster);
+  const role = SwarmRoleRecord.read(roleRun)?.role ?? node.role;
   return {
     node,
     isOnRecordedMachine: last !== undefined && (await isMachineOfRun(host, last)),
