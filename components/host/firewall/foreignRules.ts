@@ -115,7 +115,6 @@ const PASSING: readonly string[] = ["ingress", "prerouting", "forward", "postrou
  * rules never see the packet.
  */
 const DECIDES: readonly string[] = ["ACCEPT", "DROP", "MASQUERADE", "DNAT"];
-const LOCAL_HOOKS: readonly string[] = ["input", "output"];
 
 /**
  * Maps each kind of failure (packets were lost, or arrived although they should be blocked) to the
@@ -134,13 +133,11 @@ export const foreignRules = (
   firewall: Firewall,
   packets: PacketProperties,
   failure?: PacketOutcome,
-  includesLocalHooks = false,
 ): Finding[] => {
   const effects: readonly Effect["kind"][] = failure
     ? CAUSES[failure]
     : ["stops", "changes", "passes"];
-  const hooks = includesLocalHooks ? [...PASSING, ...LOCAL_HOOKS] : PASSING;
-  const ruleFindings = foreignRulesWithEffect(firewall, packets, effects, hooks);
+  const ruleFindings = foreignRulesWithEffect(firewall, packets, effects);
   if (failure === "arrived") return ruleFindings;
   return [...ruleFindings, ...dropPolicyFindings(firewall, packets)];
 };

@@ -84,16 +84,18 @@ export interface PacketProperties {
 
 /**
  * Returns the properties that firewall rules can match on for packets that travel in either
- * direction between the given addresses, through the given Docker bridges and other interfaces.
+ * direction between the given addresses, through the given Docker bridges.
  */
 export const packetsBetween = (
   addresses: readonly string[],
   bridges: readonly string[],
-  others: readonly string[] = [],
-): PacketProperties => {
-  const interfaces = [...bridges, ...others];
-  return { source: addresses, destination: addresses, in: interfaces, out: interfaces, bridges };
-};
+): PacketProperties => ({
+  source: addresses,
+  destination: addresses,
+  in: bridges,
+  out: bridges,
+  bridges,
+});
 
 /**
  * Narrows a set of packets that is traced through a firewall to the packets that enter and leave

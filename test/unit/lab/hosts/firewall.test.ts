@@ -2,8 +2,15 @@ import assert from "node:assert/strict";
 import {
   dropPolicyFindings,
   foreignRules,
+  foreignRulesWithEffect,
 } from "../../../../components/host/firewall/foreignRules.ts";
-import { mayHold, packetsBetween, rulePathsIn } from "../../../../components/host/firewall/ways.ts";
+import type { Firewall } from "../../../../components/host/firewall/rules.ts";
+import {
+  mayHold,
+  type PacketProperties,
+  packetsBetween,
+  rulePathsIn,
+} from "../../../../components/host/firewall/ways.ts";
 import { readFacts } from "../../../../components/internal/shell/facts.ts";
 import { readEngineSettings } from "../../../../lab/hosts/engineSettings.ts";
 import {
@@ -51,6 +58,9 @@ const state = (...states: string[]) => ({
   match: { op: "in", left: { ct: { key: "state" } }, right: states },
 });
 
+const foreignLocalRules = (found: Firewall, packets: PacketProperties) =>
+  foreignRulesWithEffect(found, packets, ["stops", "changes", "passes"], ["input", "output"]);
+
 describe("the firewall rules of a Docker engine", () => {
   for (const engine of ENGINES) {
     describe(engine, () => {
@@ -58,7 +68,8 @@ describe("the firewall rules of a Docker engine", () => {
 
       it("reports no foreign rule and no missing rule for an unmodified firewall", () => {
         for (const failure of ["lost", "arrived", undefined] as const)
-          assert.deepEqual(foreignRules(found, PACKETS, failure, true), []);
+          assert.deepEqual(foreignRules(found, PACKETS, failure), []);
+        assert.deepEqual(foreignLocalRules(found, PACKETS), []);
         assert.deepEqual(dropPolicyFindings(found, {}), []);
         assert.deepEqual(missingRulesOfNetworks(found, NETWORKS), []);
       });
@@ -95,7 +106,8 @@ describe("the firewall rules of a Docker engine", () => {
     it(`reports no foreign rule and no missing rule if only nft can list the table ${table}`, () => {
       const found = firewallIn(...listedOnlyByNft(table));
       assert.ok(found.rules.some((rule) => rule.table === `ip ${table}`));
-      assert.deepEqual(foreignRules(found, {}, undefined, true), []);
+      assert.deepEqual(foreignRules(found, {}), []);
+      assert.deepEqual(foreignLocalRules(found, {}), []);
       assert.deepEqual(missingRulesOfNetworks(found, NETWORKS), []);
     });
   }
@@ -210,7 +222,8 @@ describe("foreign firewall rules (rules that Docker did not add)", () => {
     assert.deepEqual(fixes("10.2.0.0/24", "10.1.0.8"), []);
   });
   it("include DROP rules on any interface of the path, but ACCEPT rules only on bridges", () => {
-    const packets = packetsBetween(["10.1.0.2"], ["br-1"], ["eth0"]);
+    const interfaces = ["br-1", "eth0"];
+    const packets = { ...packetsBetween(["10.1.0.2"], ["br-1"]), in: interfaces, out: interfaces };
     const found = (condition: string) =>
       ["ACCEPT", "DROP"].map(
         (target) =>
