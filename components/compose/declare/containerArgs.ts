@@ -10,7 +10,7 @@ import { digest } from "../../internal/util/digest.ts";
 import { COMPOSE_PROJECT, COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
 import { CREATOR_LABEL } from "../../internal/util/identity.ts";
 import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
-import { withoutUndefined } from "../../internal/util/objects.ts";
+import { mapValues, withoutUndefined } from "../../internal/util/objects.ts";
 import { endpointInputs } from "../model/endpoints.ts";
 import {
   cpusOf,
@@ -134,9 +134,7 @@ export function containerArgs(
     ulimits: ulimitsOf(service),
     logging: service.logging,
     labels: {
-      ...Object.fromEntries(
-        Object.entries(service.labels ?? {}).map(([key, value]) => [key, fill(value)]),
-      ),
+      ...mapValues(service.labels, fill),
       ...resources.labels,
       [COMPOSE_PROJECT]: project.model.name,
       [COMPOSE_SERVICE]: name,

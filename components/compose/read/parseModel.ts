@@ -1,3 +1,4 @@
+import { mapValues } from "../../internal/util/objects.ts";
 import { volumeLendersOf } from "../model/services.ts";
 import type { ComposeModel, Service, ServiceMount } from "../model/types.ts";
 
@@ -7,15 +8,12 @@ import type { ComposeModel, Service, ServiceMount } from "../model/types.ts";
  */
 export function parseModel(json: string): ComposeModel {
   const model: ComposeModel = { services: {}, ...JSON.parse(json) };
-  const services = Object.entries(model.services).map(([name, service]): [string, Service] => [
-    name,
-    {
-      ...service,
-      ...(service.devices && { devices: service.devices.map(expandDevice) }),
-      ...(service.volumes_from && { volumes: allMountsOf(model, name) }),
-    },
-  ]);
-  return { ...model, services: Object.fromEntries(services) };
+  const services = mapValues(model.services, (service, name) => ({
+    ...service,
+    ...(service.devices && { devices: service.devices.map(expandDevice) }),
+    ...(service.volumes_from && { volumes: allMountsOf(model, name) }),
+  }));
+  return { ...model, services };
 }
 
 type Device = NonNullable<Service["devices"]>[number];

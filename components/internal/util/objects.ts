@@ -12,3 +12,9 @@ export function cached<K, V>(
   cache.set(key, value);
   return value;
 }
+
+export const mapValues = <T, Changed>(
+  map: Readonly<Record<string, T>> | undefined,
+  change: (value: T, key: string) => Changed,
+): Record<string, Changed> =>
+  Object.fromEntries(Object.entries(map ?? {}).map(([key, value]) => [key, change(value, key)]));

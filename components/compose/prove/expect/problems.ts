@@ -1,6 +1,7 @@
 import { distance } from "fastest-levenshtein";
 import * as z from "zod";
 import { isAddress } from "../../../internal/util/cidr.ts";
+import { mapValues } from "../../../internal/util/objects.ts";
 import { valueProblem } from "../../../internal/util/words.ts";
 import {
   isJob,
@@ -36,11 +37,11 @@ export function argumentProblems(model: ComposeModel, given: unknown): string[] 
     return error.issues.map(
       ({ path, message }) => `${z.core.toDotPath(["expect", ...path])}: ${message}`,
     );
-  const services = Object.entries(model.services).map(([name, service]) => [
-    name,
-    { ...service, scale: replicasOf(service) || 1 },
-  ]);
-  return expectationProblems({ ...model, services: Object.fromEntries(services) }, data);
+  const services = mapValues(model.services, (service) => ({
+    ...service,
+    scale: replicasOf(service) || 1,
+  }));
+  return expectationProblems({ ...model, services }, data);
 }
 
 const typeProblem = (issue: z.core.$ZodRawIssue): string =>

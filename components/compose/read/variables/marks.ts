@@ -1,4 +1,5 @@
 import { abridged } from "../../../internal/util/lists.ts";
+import { mapValues } from "../../../internal/util/objects.ts";
 import type { ComposeModel, Service } from "../../model/types.ts";
 import { type ComposeCall, composeConfig } from "../command.ts";
 import { pathsContaining } from "../searchModel.ts";
@@ -72,11 +73,6 @@ export function misplacedMarkProblems(call: ComposeCall, model: ComposeModel): s
     return places.length === 0 ? [] : `${abridged(places, 3)}: ${problem}`;
   });
 }
-
-const mapValues = <T>(
-  map: Readonly<Record<string, T>> | undefined,
-  change: (value: T) => unknown,
-) => Object.fromEntries(Object.entries(map ?? {}).map(([key, value]) => [key, change(value)]));
 
 function unfilledKeys(service: Service, kind: MarkKind): object {
   const unfilled = {
