@@ -243,10 +243,6 @@ interface StoreSettings extends Credentials {
   readonly secure: boolean;
 }
 
-/**
- * Returns an error message if the etcd endpoint or the TLS credentials are invalid, or do not fit
- * each other.
- */
 function storeProblem({ endpoint, secure, ...credentials }: StoreSettings): string | undefined {
   const problem = endpointProblem(endpoint) ?? credentialsProblem(credentials);
   if (problem) return problem;

@@ -4,7 +4,6 @@ import { packagedImage } from "../image/packagedImage.ts";
 import { PracticeNode } from "../practice/PracticeNode.ts";
 import { argumentProblem } from "./argumentProblem.ts";
 
-/** The components that this provider has created, by URN. */
 export type ComponentsByUrn = ReadonlyMap<string, pulumi.ComponentResource>;
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 
-/** A property in the Pulumi package schema, schema.json. */
 export interface Property {
   readonly type?: string;
   readonly $ref?: string;
@@ -16,7 +15,6 @@ export interface Property {
   readonly secret?: boolean;
 }
 
-/** A named type in the package schema: an object type, or an enum of strings. */
 export interface NamedType {
   readonly properties?: Readonly<Record<string, Property>>;
   readonly required?: readonly string[];
@@ -57,6 +55,5 @@ export function typeOf(property: Property): NamedType | undefined {
  */
 export const nameOf = (property: Property): string | undefined => property.$ref?.split(":").at(-1);
 
-/** Returns true if a property refers to a component. */
 export const isComponent = (property: Property): boolean =>
   property.$ref?.startsWith("#/resources/") ?? false;

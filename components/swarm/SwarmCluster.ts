@@ -94,7 +94,6 @@ export interface SwarmClusterArgs {
   readonly readyTimeoutSec?: number;
 }
 
-/** The regular expression for the id of a swarm or of a swarm node. */
 const SWARM_ID = "[a-z0-9]{25}";
 /**
  * The script that each host runs after its engine starts, to start containers that failed to attach

@@ -24,7 +24,6 @@ import type { ConnectedPlan, Connection, ProjectContext } from "./types.ts";
 
 const DEFAULT_PUBLISH_ADDRESS = "127.0.0.1";
 
-/** Plans a project, and connects to the engines that run its services. */
 export async function planAndConnect(
   context: ProjectContext,
   project: Project,

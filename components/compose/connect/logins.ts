@@ -6,7 +6,6 @@ import { containersByMachine } from "./formerMachines.ts";
 import { sshHostNamed } from "./names.ts";
 import type { ProjectContext } from "./types.ts";
 
-/** Throws if a host that runs services rejects the login. */
 export async function refuseRejectedLogins(
   { component, args, history }: ProjectContext,
   { sites }: ComposePlan,

@@ -76,7 +76,6 @@ export function isOptional(model: ComposeModel, name: string): boolean {
 export const restartingDependenciesOf = ({ depends_on = {} }: Service): string[] =>
   Object.keys(depends_on).filter((name) => depends_on[name]?.restart);
 
-/** Returns the services in `volumes_from`. */
 export const volumeLendersOf = ({
   volumes_from = [],
 }: Service): { lender: string; readOnly: boolean }[] =>

@@ -4,7 +4,6 @@ import { activePoolsOf, composeSubnetsOf } from "../model/subnets.ts";
 import { holdsData, isPerHost, storesOverlap } from "./stores.ts";
 import type { ComposePlan, PlannedNetwork, PlannedService, Store } from "./types.ts";
 
-/** Returns a problem for each network, volume or namespace that cannot span the services' hosts. */
 export function acrossHostsProblems({ services, networks }: ComposePlan): string[] {
   const overlays = networks.filter(({ driver }) => driver === "overlay");
   return [

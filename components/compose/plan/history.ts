@@ -142,7 +142,6 @@ export function historyOf(urns: readonly string[], state: readonly StoredResourc
 const creatorOf = ({ labels }: RecordedContainer): string | [] =>
   ownerInLabels(Object.fromEntries(labels.map(({ label, value }) => [label, value]))) ?? [];
 
-/** Reads the component's output `digests`. */
 export function digestsIn(
   urns: readonly string[],
   state: readonly StoredResource[],

@@ -107,7 +107,6 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
 ];
 const USUAL_ADVICE = "Remove the key, or run this part with Compose";
 
-/** Returns a message, with advice, for each unsupported key in a Compose project. */
 export const unsupportedKeys = (model: ComposeModel): string[] =>
   unknownPaths(model, SUPPORTED_COMPOSE_KEYS, []).map((path) => {
     const advice = ADVICE.find(([pattern]) => pattern.test(path))?.[1] ?? USUAL_ADVICE;

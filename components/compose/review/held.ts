@@ -62,7 +62,6 @@ const withAbsoluteFolders = (context: RuleInput, holdings: readonly Holding[]): 
 export const plannedHoldings = (context: RuleInput): Holding[] =>
   withAbsoluteFolders(context, context.site.holdings);
 
-/** Returns the holdings that the last update has planned for the site, as they were recorded. */
 export const recordedSiteHoldings = ({ history, site }: RuleInput): readonly Holding[] =>
   history.record?.sites.find(({ machine }) => machine === site.machine)?.holdings ?? [];
 

@@ -10,7 +10,6 @@ import type { Problem, RuleInput } from "./types.ts";
 const COMPOSE_HASH = "com.docker.compose.config-hash";
 const COMPOSE_FOLDER = "com.docker.compose.project.working_dir";
 
-/** Returns the containers that Docker Compose itself has created for the project. */
 export const containersOfCompose = ({ facts, plan }: RuleInput): InspectedContainer[] =>
   (facts?.containers ?? []).filter(
     ({ Config: { Labels } }) =>

@@ -42,7 +42,6 @@ export interface FileFacts {
   readonly conflict: readonly string[];
 }
 
-/** The inputs of the rules for one engine. */
 export interface RuleInput {
   readonly plan: ComposePlan;
   readonly site: PlannedSite;

@@ -34,10 +34,6 @@ import {
 const STOP_GRACE_SEC = 10;
 const PROBE_SEC = 30;
 
-/**
- * Validates the arguments of a `Container`, and converts the arguments into inputs for
- * `docker.Container`.
- */
 export function containerInputs(
   component: pulumi.Resource,
   args: ContainerArgs,

@@ -190,7 +190,6 @@ export interface Limits {
   readonly cpus?: pulumi.Input<number>;
 }
 
-/** Returns an error message if a port or port range is invalid, otherwise undefined. */
 export function publishProblem(ports: readonly pulumi.Unwrap<Publish>[]): string | undefined {
   for (const { port, containerPort, lastPort = port } of ports) {
     if (lastPort < port) return `expected a last port of ${port} or more, got ${lastPort}`;
@@ -201,7 +200,6 @@ export function publishProblem(ports: readonly pulumi.Unwrap<Publish>[]): string
   return undefined;
 }
 
-/** Returns an error message if a mount has an invalid source or target, otherwise undefined. */
 export function mountProblem(mounts: readonly pulumi.Unwrap<Mount>[]): string | undefined {
   for (const { type = "volume", source, target } of mounts) {
     const mount = `mount ${JSON.stringify(target)}`;
@@ -220,7 +218,6 @@ export function mountProblem(mounts: readonly pulumi.Unwrap<Mount>[]): string | 
   return undefined;
 }
 
-/** Returns an error message if a secret's name is invalid or is used twice, otherwise undefined. */
 export function secretProblem(secrets: readonly SecretFile[]): string | undefined {
   const names = secrets.map(({ name }) => name);
   const wrong = names.find((name) => !/^[A-Za-z0-9][\w.-]*$/.test(name));
@@ -261,7 +258,6 @@ export function capabilitySet(
   return { drops: dropped.map(capabilityName), adds: [...added, ...kill].map(capabilityName) };
 }
 
-/** Returns an error message if the stop grace period is invalid, otherwise undefined. */
 export const stopGraceProblem = (seconds = 0): string | undefined =>
   Number.isInteger(seconds) && seconds >= 0
     ? undefined

@@ -18,7 +18,6 @@ import {
 } from "./takeOver.ts";
 import type { KeptVolumes } from "./volumes.ts";
 
-/** Declares the component's `docker.Container`. */
 export async function declareContainer(
   context: ContainerContext,
   args: ContainerArgs,

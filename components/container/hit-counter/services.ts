@@ -29,7 +29,6 @@ export const REDIS = {
   data: "/data",
 } as const;
 
-/** Settings of the hit counter's web front end. */
 export const WEB = {
   /** The TCP port that the front end listens on, as in the tutorial's `app.py`. */
   port: 5000,

@@ -28,7 +28,6 @@ const FREE = new URL("free.sh", import.meta.url);
 
 export interface DataVolumeArgs {
   readonly volumeName: pulumi.Input<string>;
-  /** The name of the container that mounts the volume. */
   readonly containerName: pulumi.Input<string>;
   readonly labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
   /** The component's argument that has `volumeName`, for the advice after a rename of the stack. */

@@ -2,7 +2,6 @@ import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import { maskParts } from "../../internal/util/mask.ts";
 
-/** The number of lines of a container's output that an error message shows. */
 export const SHOWN_OUTPUT_LINES = 10;
 
 /** Returns the last lines of a program's output, without control characters and `secrets`. */

@@ -87,16 +87,11 @@ export function evenSizeWarning(size: number): string | undefined {
   );
 }
 
-/** Returns an error message if the number of etcd members is out of range. */
 export const etcdClusterSizeProblem = (size: number): string | undefined =>
   size < 1 || size > MAX_MEMBERS
     ? `expected 1 to ${MAX_MEMBERS} etcd members, got ${size}`
     : undefined;
 
-/**
- * Returns an error message if the number of members is out of range, a member is invalid, or two
- * members share a name or URL.
- */
 export function membersProblem(members: readonly MemberIdentity[]): string | undefined {
   const problem = etcdClusterSizeProblem(members.length);
   if (problem) return problem;
@@ -109,7 +104,6 @@ export function membersProblem(members: readonly MemberIdentity[]): string | und
   );
 }
 
-/** Returns an error message if the member's name, address or port is invalid. */
 function memberProblem({
   memberName,
   address,
@@ -231,7 +225,6 @@ export function sourceVariables(
   return { ...common, ...archiveVariables(archive) };
 }
 
-/** Returns an error message if etcd cannot be installed from `source`. */
 export const sourceProblem = (
   source?: EtcdPackage | KnownArchive,
   enableV2 = true,

@@ -119,7 +119,6 @@ const prefixProblem = (prefix: string) =>
     : "expected a token of 1 to 64 letters, digits, hyphens and underscores " +
       `for the etcd cluster, got ${JSON.stringify(prefix)}`;
 
-/** Returns an error message if the rotation label or the certificates' lifetime is invalid. */
 function certificatesProblem({ rotation, days }: pulumi.Unwrap<Cluster["validity"]>) {
   if (!/^[\w.-]{0,64}$/.test(rotation)) {
     return (

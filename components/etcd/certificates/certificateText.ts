@@ -6,7 +6,6 @@ export interface KeyPair {
   readonly key: string;
 }
 
-/** The certificates of an etcd cluster. */
 export interface EtcdCertificates {
   /** The CA certificates that members and clients trust, as concatenated PEM. */
   readonly ca: string;

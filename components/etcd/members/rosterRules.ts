@@ -3,7 +3,6 @@ import { valuesAfter } from "../../internal/shell/facts.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { clientUrl, type MemberIdentity, memberLine } from "../args/settings.ts";
 
-/** An etcd member together with the identity of its host. */
 export interface RosterMember extends MemberIdentity {
   /** The host's `disk`, or else the serial of the host's VM, or else the host's address. */
   readonly hostId: string;

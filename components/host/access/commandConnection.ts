@@ -5,7 +5,6 @@ import { loginProblem } from "../../internal/shell/sshOptions.ts";
 import type { JumpHost, PinnedConnection, SshHost } from "../machines/host.ts";
 import { dialLimits } from "./dialLimits.ts";
 
-/** The names of the inputs of a `remote.Command`. */
 export const REMOTE_INPUTS = [
   "addPreviousOutputInEnv",
   "connection",

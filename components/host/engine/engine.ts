@@ -132,7 +132,6 @@ export class Engine extends EngineReader {
     return printed.split("\n").map((line) => JSON.parse(line));
   }
 
-  /** Returns all containers of the engine, running or stopped. */
   async containers(): Promise<readonly InspectedContainer[]> {
     const ids = await this.read(["docker", "ps", "--all", "--quiet"]);
     return this.inspectAll(ids === "" ? [] : ids.split("\n"));

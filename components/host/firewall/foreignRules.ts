@@ -56,7 +56,6 @@ const DOCKER_RULE_PATTERNS: Readonly<Record<string, readonly RegExp[]>> = {
 /** The nftables table that Docker 29.0 and later uses exclusively for its own rules. */
 const DOCKER_NFTABLES_TABLE = "ip docker-bridges";
 
-/** True if a firewall rule looks like a rule that the Docker engine writes. */
 export const isDockerRule = ({ table, text }: Pick<Rule, "table" | "text">): boolean =>
   table === DOCKER_NFTABLES_TABLE ||
   (DOCKER_RULE_PATTERNS[table] ?? []).some((form) => form.test(text));

@@ -74,7 +74,6 @@ function machineOfProvider({ outputs }: StoredResource): Machine | undefined {
   return { address, port: Number(port), hostKey, access: { user: decodeURI(user), sshOptions } };
 }
 
-/** Returns the resources that dial a machine. */
 export const resourcesOn = (machine: Machine, state: readonly StoredResource[]): StoredResource[] =>
   state.filter((resource) => {
     const dialled = machineOf(resource);

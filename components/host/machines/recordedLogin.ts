@@ -23,7 +23,6 @@ export function loginOfConnection(login: Login, surroundings: Surroundings): Pin
   };
 }
 
-/** Returns the login of a script's last run. */
 export function recordedLoginOf(run: ScriptRun, slowness = 1): PinnedLogin | undefined {
   const { connection: login } = run;
   const vmSerial = VmRecord.read(run)?.serial;

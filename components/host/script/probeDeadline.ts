@@ -3,7 +3,6 @@ import { FIRST_RESPONSE_TIMEOUT_MS } from "../../internal/pulumi/probing.ts";
 /** How long a responding host gets to finish all of its drift probes. */
 const ALL_PROBES_MS = 30_000;
 
-/** The time limit of a batch of drift probes on one host. */
 export interface ProbeDeadline {
   /** The longest time that a probe may run, however often the host answers. */
   readonly limitMs: number;

@@ -23,7 +23,6 @@ import { withSecretNames } from "./masking.ts";
 import { receiptVariables, shortHash } from "./receipt.ts";
 import { withVerbs } from "./verbs.ts";
 
-/** The default host of a script: the workstation that runs Pulumi. */
 const LOCAL: Host = { kind: "local" };
 
 /** Everything that is known about a `HostScript` before its command resource is declared. */

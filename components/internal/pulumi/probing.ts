@@ -20,7 +20,6 @@ export const probesOn = (): boolean => probesSetting() !== "false";
  */
 export const FIRST_RESPONSE_TIMEOUT_MS = 9_000;
 
-/** The state that all drift probes share during one Pulumi run. */
 export const probeRunState = perRun(() => ({
   /**
    * The number of host scripts that have run so far in this update. Each script may have made the

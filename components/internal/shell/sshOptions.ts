@@ -15,7 +15,6 @@ export interface SshTarget {
   readonly slowness?: number | undefined;
 }
 
-/** A jump host as an SSH destination. */
 export type SshJump = Omit<SshTarget, "jump"> & { readonly user: string; readonly port: number };
 
 /**

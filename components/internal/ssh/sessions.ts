@@ -20,7 +20,6 @@ const sessions = perRun(() => {
   return byLogin;
 });
 
-/** Returns the session that this run of the Pulumi program has for a login. */
 export function sessionFor(login: SessionLogin): Session {
   const pausesMs = RETRY_PAUSES_MS[pulumi.runtime.isDryRun() ? "preview" : "update"];
   return cached(sessions(), login.id, () => new Session(login, pausesMs));

@@ -15,10 +15,6 @@ export interface Archive {
   readonly sha256: Checksums;
 }
 
-/**
- * Returns an error message if an archive's checksums or URL are missing or invalid, otherwise
- * undefined.
- */
 export function archiveProblem({ program, url, sha256 }: Archive): string | undefined {
   const sums = Object.entries(sha256);
   const bad = sums.find(([, sum]) => !/^[0-9a-f]{64}$/.test(sum ?? ""));
@@ -35,14 +31,12 @@ export function archiveProblem({ program, url, sha256 }: Archive): string | unde
 /** Returns true if a URL may contain a password or a token, before the host or in the query. */
 export const mayHaveLogin = (url: string): boolean => /[@?]/.test(url);
 
-/** Returns an error message if the URL of an archive is invalid, otherwise undefined. */
 export function urlProblem(program: string, url: string, mayBeSecret = false): string | undefined {
   if (/^(https?|file):\/\/[^\s'"]+$/.test(url)) return undefined;
   const got = mayBeSecret || mayHaveLogin(url) ? "[secret]" : JSON.stringify(url);
   return `expected the URL of the ${program} archive, https, http or file, without spaces or quotes, got ${got}`;
 }
 
-/** Returns the script variables that archives.sh needs to download an archive. */
 export const archiveVariables = ({
   version,
   url,

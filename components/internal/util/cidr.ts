@@ -3,7 +3,6 @@ import { Address4 } from "ip-address";
 /** Error messages show at most this many characters of an invalid value. */
 const LONGEST = 60;
 
-/** Returns the number of addresses in a subnet with the given prefix length. */
 const sizeOf = (prefix: number): number => 2 ** (32 - prefix);
 
 /** Returns true if the text is an IPv4 address in dotted-decimal form, without a prefix length. */

@@ -1,13 +1,8 @@
-/** Returns an error message if Docker would reject a network name, otherwise undefined. */
 export const networkNameProblem = (name: string): string | undefined =>
   /^[A-Za-z0-9][\w.-]*$/.test(name)
     ? undefined
     : `expected a network name of letters, digits and _.- that starts with a letter or digit, got ${JSON.stringify(name)}`;
 
-/**
- * Returns an error message if a socket address is not valid for `dockerd --host`, otherwise
- * undefined.
- */
 export const socketProblem = (socket: string): string | undefined =>
   /^(tcp:\/\/[\w.-]+:\d{1,5}|unix:\/\/\/[\w./-]+)$/.test(socket)
     ? undefined

@@ -9,7 +9,6 @@ const INTERFACE_BYTES = 15;
  */
 const NAMESPACE_BYTES = 255;
 
-/** Returns an error message if the kernel would reject an interface name, otherwise undefined. */
 export const interfaceNameProblem = (name: string): string | undefined =>
   isValidName(name, INTERFACE_BYTES)
     ? undefined

@@ -1,4 +1,3 @@
-/** Returns the first duplicate in a list, or undefined if all values are unique. */
 export const firstDuplicate = (values: readonly string[]): string | undefined =>
   values.find((value, index) => values.indexOf(value) < index);
 

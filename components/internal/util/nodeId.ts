@@ -1,4 +1,3 @@
-/** The parts of a topology node's id. */
 export interface NodeId {
   /** The kind of the topology graph's node, such as `container` or `network`; has no colon. */
   readonly kind: string;
@@ -22,7 +21,6 @@ export interface NodeId {
 export const nodeId = (kind: string, name: string, on: string | undefined): string =>
   `${kind}:${escaped(name)}${on === undefined ? "" : `@${escaped(on)}`}`;
 
-/** Parses a topology node's id, as built by {@link nodeId}. */
 export function parseNodeId(id: string): NodeId {
   const [, kind = "", name = "", on] = /^([^:]*):([^@]*)(?:@(.*))?$/s.exec(id) ?? [];
   return { kind, name: unescaped(name), on: on === undefined ? undefined : unescaped(on) };

@@ -30,9 +30,6 @@ const RESERVED = [
 const asBlock = (addresses: string): string =>
   isAddress(addresses) ? `${addresses}/32` : addresses;
 
-/**
- * Returns an error message if a subnet or address overlaps a reserved range, otherwise undefined.
- */
 export function reservedProblem(addresses: string): string | undefined {
   const found = RESERVED.find(([range]) => overlap(range, asBlock(addresses)));
   if (!found) return undefined;

@@ -2,7 +2,6 @@ import { Address6 } from "ip-address";
 import { hostAddress, hostProblem, isInside, isPartOf } from "../../internal/util/cidr.ts";
 import { reservedProblem } from "../../internal/util/ranges.ts";
 
-/** A network's IPv4 and IPv6 subnets, its gateway, and the range of container addresses. */
 export interface NetworkSubnets {
   readonly subnet?: string | undefined;
   readonly gateway?: string | undefined;
@@ -13,7 +12,6 @@ export interface NetworkSubnets {
 /** One subnet of a network, in the form that the Docker provider's `ipamConfigs` takes. */
 export type Pool = Omit<NetworkSubnets, "ipv6">;
 
-/** Returns an error message if the subnets, gateway or range are invalid; undefined otherwise. */
 export function poolProblem({
   subnet,
   gateway,

@@ -10,7 +10,6 @@ export const mtuProblem = (mtu: number): string | undefined =>
     ? undefined
     : `expected an MTU of 576 to 65485 bytes, got ${mtu}`;
 
-/** A host that takes part in an overlay network, other than the host that creates the network. */
 interface OtherHost {
   readonly host: Host;
   /**

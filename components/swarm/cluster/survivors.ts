@@ -15,7 +15,6 @@ import type { Survivor } from "./wayBack.ts";
 
 export type AskedSurvivor = Survivor & SwarmNode;
 
-/** What the state has recorded about a declared node. */
 interface NodeRecord {
   readonly node: SwarmNode;
   readonly isOnRecordedMachine: boolean;

@@ -99,7 +99,6 @@ const targetOf = (
   { name, target = kind === "secret" ? name : `/${name}` }: ResolvedServiceFile,
 ): string => target;
 
-/** The service that a secret or config belongs to, and the service's swarm. */
 interface OwningService {
   readonly serviceName: string;
   readonly clusterId: string;

@@ -44,7 +44,6 @@ export function updateDelaySec({
   return update.delaySec ?? (needsDelay() ? NGINX_FAIL_TIMEOUT_SEC : 0);
 }
 
-/** Returns an error message if a service's arguments are invalid, otherwise undefined. */
 export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
   const { serviceName, publish = [], secrets = [], configs = [] } = shape;
   if (!/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/.test(serviceName)) {

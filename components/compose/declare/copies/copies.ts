@@ -25,7 +25,6 @@ interface CopiesArgs {
   imageOf(service: PlannedService): pulumi.Input<string>;
 }
 
-/** Declares the script that copies a Compose project's mounted files to an engine's host. */
 export function declareCopies(
   name: string,
   args: CopiesArgs,

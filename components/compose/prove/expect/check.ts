@@ -14,7 +14,6 @@ import { checkConnection } from "./connections.ts";
 import { expectationsIn, expectedPagesIn, isService } from "./expectations.ts";
 import { checkPage, type Failure } from "./pages.ts";
 
-/** Throws a ComposeError if an expectation is malformed, or does not fit the project. */
 export async function refuseWrongExpectations(
   model: ComposeModel,
   { expect }: ComposeProjectArgs,

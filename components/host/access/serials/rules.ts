@@ -3,7 +3,6 @@ import type { Issue, LeftToken } from "../../../internal/state/records/vm.ts";
 
 // Decides from Pulumi's steps and a machine's answer which machine is behind a cloud's id.
 
-/** What a VM has answered. */
 export interface Answer {
   /** Undefined if the state has no token for the VM, or if the token's folder is unreadable. */
   readonly hasToken: boolean | undefined;
