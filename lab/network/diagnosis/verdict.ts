@@ -1,6 +1,5 @@
 import { type Finding, problem, withHostInFixes } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
-import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { driverOf } from "../drivers/drivers.ts";
@@ -160,7 +159,7 @@ async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Pr
 }
 
 async function driverFaults(host: ObservedHost, name: string): Promise<Finding[]> {
-  const network = (await ignoreProbeError(observe(host.session).networks()))?.get(name);
+  const network = (await ignoreProbeError(host.session.networks()))?.get(name);
   const findings = network && driverOf(network).findings?.(host, network);
   return withHostInFixes(host.on, (await ignoreProbeError(Promise.resolve(findings))) ?? []);
 }

@@ -1,5 +1,4 @@
 import type { Network } from "../../hosts/networks.ts";
-import { observe } from "../../hosts/observe.ts";
 import { bridge } from "./bridge.ts";
 import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { host } from "./host.ts";
@@ -31,6 +30,6 @@ const unknown = (driver: string): Driver => ({
   what: `a network of the driver ${driver}`,
   look: async ({ session }, network) => [
     ...addressRows(network),
-    ...containerRows(await observe(session).containers(), network),
+    ...containerRows(await session.containers(), network),
   ],
 });

@@ -96,7 +96,7 @@ async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation
  */
 async function isCompletedTask({ node, host }: NodeOnHost): Promise<boolean> {
   if (!host || node.facts.oneOff === undefined) return false;
-  const container = (await observe(host.session).containers()).get(node.name);
+  const container = (await host.session.containers()).get(node.name);
   return container !== undefined && hasCompleted(container);
 }
 
@@ -104,7 +104,7 @@ async function containerFacts(
   { session }: ObservedHost,
   name: string,
 ): Promise<LiveObservation["live"]> {
-  const container = (await observe(session).containers()).get(name);
+  const container = (await session.containers()).get(name);
   return container ? { id: container.id.slice(0, 12), status: statusOf(container) } : {};
 }
 

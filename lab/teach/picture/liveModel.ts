@@ -1,7 +1,6 @@
 import { hostOf, nodeId } from "../../../components/internal/index.ts";
 import { node } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink } from "../../../stacks/topology/topology.ts";
-import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { readJournal } from "../../operate/state/journal.ts";
@@ -104,7 +103,7 @@ async function withUnexpected(
     const unexpected =
       (await ignoreProbeError(unexpectedObjectsOn(environment, topology, host))) ?? [];
     nodes.push(...unexpected);
-    const containers = await observe(host.session).containers();
+    const containers = await host.session.containers();
     for (const { id: from, name } of unexpected.filter(({ kind }) => kind === "container")) {
       const cables = Object.keys(containers.get(name)?.addresses ?? {}).map(
         (network): TopologyLink => ({

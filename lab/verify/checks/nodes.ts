@@ -1,7 +1,7 @@
 import { hostOf, withoutPrefix } from "../../../components/internal/index.ts";
 import { fromHost, type Source } from "../../../stacks/checks/fields.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
-import { ProbeError } from "../../hosts/probeError.ts";
+import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { HostSessions } from "../../hosts/session.ts";
 import type { Path } from "../topology/paths.ts";
 
@@ -64,12 +64,7 @@ async function containerAddress(
   { id, name }: TopologyNode,
   network = "",
 ): Promise<string | undefined> {
-  try {
-    const containers = await sessions(hostOf(id)).containers();
-    const { addresses = {} } = containers.get(name) ?? {};
-    return (addresses[network] ?? Object.values(addresses)[0]) || undefined;
-  } catch (error) {
-    if (error instanceof ProbeError) return undefined;
-    throw error;
-  }
+  const containers = await ignoreProbeError(sessions(hostOf(id)).containers());
+  const { addresses = {} } = containers?.get(name) ?? {};
+  return (addresses[network] ?? Object.values(addresses)[0]) || undefined;
 }

@@ -7,7 +7,6 @@ import {
   withHostInFixes,
 } from "../../../components/internal/index.ts";
 import { type Container, hasCompleted } from "../../hosts/containers.ts";
-import { observe } from "../../hosts/observe.ts";
 import { cableFaults } from "../../network/faults/cable.ts";
 import { pausedFaults, stoppedFaults } from "../../network/faults/containerState.ts";
 import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
@@ -20,22 +19,12 @@ import {
 import { foreignObject } from "./foreign.ts";
 import { hostsFileFaults } from "./hostsFile.ts";
 import { isTask } from "./swarm.ts";
-import { findingsOrSkipped } from "./unseen.ts";
+import { findingsOrSkipped, skippingUnseen } from "./unseen.ts";
 
 /** Returns the faults of an environment's container, with the likeliest cause first. */
-export const containerFaults = (
-  context: EnvironmentContext,
-  host: EnvironmentHost,
-  name: string,
-): Promise<Finding[]> => findingsOrSkipped(host, faultsOf(context, host, name));
-
-async function faultsOf(
-  context: EnvironmentContext,
-  host: EnvironmentHost,
-  name: string,
-): Promise<Finding[]> {
+export const containerFaults = skippingUnseen(async (context, host, name) => {
   const expected = expectedContainerOf(context.outputs.topology, name, host.on);
-  const container = (await observe(host.session).containers()).get(name);
+  const container = (await host.session.containers()).get(name);
   // A swarm never restarts a task's container, but starts a new container. So only warn about a
   // stopped or missing task; the swarm's managers report the cause.
   const isLostTask = !container?.running && isTask(context, name);
@@ -67,7 +56,7 @@ async function faultsOf(
     ...environmentFaults(context, host, container),
     ...healthFaults(container),
   ]);
-}
+});
 
 const ownerFaults = (context: EnvironmentContext, container: Container): Finding[] =>
   foreignObject(context.environment, "container", container).map((each) => ({
@@ -86,7 +75,7 @@ export async function lostNetworks(
   name: string,
 ): Promise<string[]> {
   const expected = expectedContainerOf(outputs.topology, name, host.on);
-  const container = (await observe(host.session).containers()).get(name);
+  const container = (await host.session.containers()).get(name);
   return container?.running && expected ? missingNetworks(container, expected) : [];
 }
 

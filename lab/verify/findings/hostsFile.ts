@@ -1,7 +1,6 @@
 import { type Finding, problem, sh } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import { changeMount, etcFile } from "../../hosts/etc/read.ts";
-import { observe } from "../../hosts/observe.ts";
 import { readHosts } from "../../hosts/resolver.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 
@@ -24,7 +23,7 @@ export async function hostsFileFaults(
   // A container with `--network host` gets a copy of the host's /etc/hosts, so any entry is valid.
   if (details.networkMode === "host") return [];
   const file = await etcFile(session, "hosts", container);
-  const containers = await observe(session).containers();
+  const containers = await session.containers();
   const links = [...details.links].map(([alias, target]) => ({
     alias,
     address: Object.values(containers.get(target)?.addresses ?? {}).find((each) => each !== ""),

@@ -4,23 +4,13 @@ import { netnsExec } from "../../hosts/netnsExec.ts";
 import { observe } from "../../hosts/observe.ts";
 import { interfaceDown } from "../../network/faults/interfaceDown.ts";
 import { neighbourFaults } from "../../network/faults/routes.ts";
-import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
+import { upWithRefreshCommand } from "./context.ts";
 import { type ExpectedVethEnd, expectedVethEnds } from "./expected.ts";
-import { findingsOrSkipped } from "./unseen.ts";
+import { skippingUnseen } from "./unseen.ts";
 
 const LOOPBACK = { interface: "lo", address: "127.0.0.1/8" };
 
-export const namespaceFaults = (
-  context: EnvironmentContext,
-  host: EnvironmentHost,
-  name: string,
-): Promise<Finding[]> => findingsOrSkipped(host, faultsOf(context, host, name));
-
-async function faultsOf(
-  context: EnvironmentContext,
-  host: EnvironmentHost,
-  name: string,
-): Promise<Finding[]> {
+export const namespaceFaults = skippingUnseen(async (context, host, name) => {
   const seen = observe(host.session);
   if (!(await seen.namespaces()).includes(name)) {
     const what =
@@ -43,7 +33,7 @@ async function faultsOf(
     }),
     ...(await neighbourFaults(host, name, netnsExec(name))),
   ]);
-}
+});
 
 /**
  * Reports an interface that is down. Both ends of a veth pair produce an identical finding, so that

@@ -4,23 +4,12 @@ import {
   problem,
   withHostInFixes,
 } from "../../../components/internal/index.ts";
-import { observe } from "../../hosts/observe.ts";
 import { driverOf } from "../../network/drivers/drivers.ts";
-import { type EnvironmentContext, type EnvironmentHost, upWithRefreshCommand } from "./context.ts";
-import { findingsOrSkipped } from "./unseen.ts";
+import { upWithRefreshCommand } from "./context.ts";
+import { skippingUnseen } from "./unseen.ts";
 
-export const networkFaults = (
-  context: EnvironmentContext,
-  host: EnvironmentHost,
-  name: string,
-): Promise<Finding[]> => findingsOrSkipped(host, faultsOf(context, host, name));
-
-async function faultsOf(
-  context: EnvironmentContext,
-  host: EnvironmentHost,
-  name: string,
-): Promise<Finding[]> {
-  const network = (await observe(host.session).networks()).get(name);
+export const networkFaults = skippingUnseen(async (context, host, name) => {
+  const network = (await host.session.networks()).get(name);
   if (!network) {
     return [
       problem(
@@ -44,4 +33,4 @@ async function faultsOf(
   }
   const driverFaults = withHostInFixes(host.on, await findings(host, network));
   return [...subnetFaults, ...driverFaults];
-}
+});

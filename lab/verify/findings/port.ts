@@ -1,7 +1,6 @@
 import { type Finding, hostId, problem } from "../../../components/internal/index.ts";
 import { nameInTopology } from "../../hosts/containers.ts";
 import { listeners } from "../../hosts/listeners.ts";
-import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { containerFaults } from "./container.ts";
 import type { EnvironmentContext, EnvironmentHost } from "./context.ts";
@@ -10,7 +9,7 @@ import { findingsOrSkipped } from "./unseen.ts";
 
 /** Returns the containers that currently publish a host port, according to the Docker engine. */
 export const containersPublishingPort = async ({ session }: ObservedHost, port: number) =>
-  [...(await observe(session).containers()).values()].flatMap((container) =>
+  [...(await session.containers()).values()].flatMap((container) =>
     container.published.flatMap((published) => {
       const [, address = "", hostPort, inside = ""] = /^(.*):(\d+)->(.*)$/.exec(published) ?? [];
       return Number(hostPort) === port ? [{ container, address, inside }] : [];

@@ -8,7 +8,6 @@ import {
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import { containersWithLabels } from "../../hosts/containers.ts";
 import { filterByLabels } from "../../hosts/labels.ts";
-import { observe } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { environmentOf, identityOf } from "../declared/ours.ts";
 import { expectedContainerOf, missingNetworks } from "./expected.ts";
@@ -41,8 +40,8 @@ export async function undeclaredAttachmentsOn(
   topology: Topology,
   host: ObservedHost,
 ): Promise<UndeclaredAttachment[]> {
-  const seen = observe(host.session);
-  const [containers, networks] = await Promise.all([seen.containers(), seen.networks()]);
+  const { session } = host;
+  const [containers, networks] = await Promise.all([session.containers(), session.networks()]);
   const labels = stackLabels(identityOf(environment));
   const ownNetworks = filterByLabels(networks, labels).map(({ name }) => name);
   const ownIds = new Set(containersWithLabels(containers, labels).map(({ id }) => id));
@@ -71,7 +70,7 @@ export async function undeclaredFindingsOn(
   host: ObservedHost,
 ): Promise<Finding[]> {
   const attachments = await undeclaredAttachmentsOn(environment, topology, host);
-  const containers = await observe(host.session).containers();
+  const containers = await host.session.containers();
   const isOtherwiseAsDeclared = (name: string): boolean => {
     const found = containers.get(name);
     const expected = expectedContainerOf(topology, name, host.on);

@@ -1,6 +1,6 @@
 import { type Finding, skipped } from "../../../components/internal/index.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
-import type { EnvironmentHost } from "./context.ts";
+import type { EnvironmentContext, EnvironmentHost } from "./context.ts";
 import { hostFaults } from "./host.ts";
 
 /**
@@ -17,3 +17,15 @@ export const findingsOrSkipped = (
     const causes = await hostFaults(host);
     return causes.length > 0 ? causes : [skipped("unseen", `on ${host.name}, ${error.message}`)];
   });
+
+type ObjectDiagnosis = (
+  context: EnvironmentContext,
+  host: EnvironmentHost,
+  name: string,
+) => Promise<Finding[]>;
+
+/** Applies {@link findingsOrSkipped} to every call of a function that diagnoses one object. */
+export const skippingUnseen =
+  (diagnose: ObjectDiagnosis): ObjectDiagnosis =>
+  (context, host, name) =>
+    findingsOrSkipped(host, diagnose(context, host, name));

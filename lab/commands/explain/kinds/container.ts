@@ -20,7 +20,7 @@ import { type Explanation, explanation, faultRows, pathDiagram } from "../format
 import { probeFromWorkstation, servedPort } from "../probe.ts";
 
 export const findContainer = finderOnHosts("container", async (context, host, names) => {
-  const containers = await observe(host.session).containers();
+  const containers = await host.session.containers();
   const found = names.map((each) => containers.get(each)).find(Boolean);
   if (!found) return undefined;
   const name = nameInTopology(found);
@@ -45,7 +45,7 @@ async function explainContainer(
   const id = nodeId("container", service, host.on);
   const [ownFaults, networks] = await Promise.all([
     containerFaults(context, host, service),
-    ignoreProbeError(observe(host.session).networks()),
+    ignoreProbeError(host.session.networks()),
   ]);
   // The workstation has routes only to containers on local bridge networks, so probe only an
   // address on a local bridge network.

@@ -1,6 +1,5 @@
 import { nodeId } from "../../../../components/internal/index.ts";
 import type { Network } from "../../../hosts/networks.ts";
-import { observe } from "../../../hosts/observe.ts";
 import { driverOf } from "../../../network/drivers/drivers.ts";
 import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
 import { networkFaults } from "../../../verify/findings/network.ts";
@@ -11,7 +10,7 @@ import { type Explanation, explanation, faultRows } from "../format.ts";
 
 /** Finds a Docker network by the network's name, or by the name of its Linux bridge interface. */
 export const findNetwork = finderOnHosts("network", async (context, host, names) => {
-  const networks = await observe(host.session).networks();
+  const networks = await host.session.networks();
   const found =
     names.map((each) => networks.get(each)).find(Boolean) ??
     [...networks.values()].find(
