@@ -47,7 +47,7 @@ export function parseMachines(facts: Facts): Machine[] | undefined {
 }
 
 /** Lists the virtual machines on a host. Returns undefined if the VMs cannot be inspected. */
-export const readMachines = async (session: HostSession): Promise<Machine[] | undefined> =>
+const readMachines = async (session: HostSession): Promise<Machine[] | undefined> =>
   session.run(["sh", "-c", SCRIPT], TIMEOUT_MS).then(
     (printed) => parseMachines(readFacts(printed)),
     () => undefined,
@@ -85,3 +85,13 @@ export const expectedMachines = (
     const found = seen.find((each) => each.name === name && each.owner === owner);
     return { host, ...(found ?? { name, owner, state: "gone", what: "not found on this host" }) };
   });
+
+/** Returns the state of an environment's VMs. The list is empty if the VMs cannot be inspected. */
+export async function machinesOf(
+  session: HostSession,
+  owner: string,
+  names: ReadonlyMap<string, string>,
+): Promise<HostMachine[]> {
+  if (names.size === 0) return [];
+  return expectedMachines(names, owner, await readMachines(session)) ?? [];
+}

@@ -10,7 +10,7 @@ import {
   readBackup,
   unpackedBytes,
 } from "../../operate/backup/backupFile.ts";
-import { inspectRestoreTarget, restore, restoreTargetsOf } from "../../operate/backup/restore.ts";
+import { inspectRestoreTarget, restore } from "../../operate/backup/restore.ts";
 import {
   backupHasNetworks,
   describeMemberState,
@@ -21,13 +21,13 @@ import {
   restoreWarnings,
 } from "../../operate/backup/restorePlan.ts";
 import { releaseEndpoints } from "../../operate/repair/endpoints.ts";
+import { memberSessions } from "../../operate/repair/members.ts";
 import { rebuild } from "../../operate/repair/rebuild.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { readExport } from "../../operate/state/stackExport.ts";
 import { verify } from "../../verify/checks/verify.ts";
 import { hasStore } from "../../verify/declared/outputs.ts";
-import { contextOf } from "../../verify/findings/context.ts";
 import { recover } from "../recover/run.ts";
 import { askToProceed } from "../terminal/confirm.ts";
 import { outliveReader } from "../terminal/pipe.ts";
@@ -80,7 +80,7 @@ async function run(
   const backup = readBackup(file);
   const bytes = await unpackedBytes(backup);
   const outputs = await readOutputs(environment);
-  const targets = restoreTargetsOf(contextOf(environment, outputs));
+  const targets = memberSessions(environment, outputs);
   if (targets.length === 0)
     throw new LabError(
       `environment ${environment} has no etcd cluster; the labs etcd and overlay have one`,

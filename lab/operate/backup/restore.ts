@@ -4,8 +4,6 @@ import { keysWithOtherValueOrIndex, readableKey, readKeys } from "../../hosts/et
 import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { engineKeys } from "../../hosts/etcd.ts";
 import type { HostSession } from "../../hosts/session.ts";
-import { type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
-import { membersOf } from "../../verify/findings/host.ts";
 import type { Backup } from "./backupFile.ts";
 import type { MemberInspection } from "./restorePlan.ts";
 
@@ -17,14 +15,6 @@ export interface RestoreTarget {
   readonly peer: string;
   readonly session: HostSession;
 }
-
-/** Returns the members of an environment's etcd cluster, each with a session on its host. */
-export const restoreTargetsOf = (context: EnvironmentContext): RestoreTarget[] =>
-  membersOf(context).map(({ name, on, peer }) => ({
-    name,
-    peer,
-    session: environmentHost(context, on).session,
-  }));
 
 /**
  * The number of base64 characters in each uploaded part of an etcd backup. Each part is embedded in

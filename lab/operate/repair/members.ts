@@ -2,25 +2,18 @@ import { type Finding, problem } from "../../../components/internal/index.ts";
 import { etcdStorageProblems, needsChoice, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { contextOf, environmentHost } from "../../verify/findings/context.ts";
-import { membersOf } from "../../verify/findings/host.ts";
+import { contextOf } from "../../verify/findings/context.ts";
+import { type Member, membersOf } from "../../verify/findings/host.ts";
 
 /** Returns the members of an environment's etcd cluster, each with a new session on its host. */
-export function memberSessions(environment: string, outputs: Outputs) {
-  const context = contextOf(environment, outputs);
-  return membersOf(context).map((each) => ({
-    ...each,
-    session: environmentHost(context, each.on).session,
-  }));
-}
-
-type MemberSessions = ReturnType<typeof memberSessions>;
+export const memberSessions = (environment: string, outputs: Outputs): Member[] =>
+  membersOf(contextOf(environment, outputs));
 
 /**
  * Returns the etcd members that `pulumi up` will let join anew, because etcd cannot use their data
  * while the other members have a quorum.
  */
-export async function damagedMembers(members: MemberSessions): Promise<string[]> {
+export async function damagedMembers(members: readonly Member[]): Promise<string[]> {
   const perMember = members.map(async (member) => {
     const { name, session } = member;
     if (await etcdHealthy(session)) return "healthy";
@@ -37,7 +30,7 @@ export async function damagedMembers(members: MemberSessions): Promise<string[]>
 /** Returns a finding, without a repair, if etcd's members have split or hold different data. */
 export async function divergence(
   environment: string,
-  members: MemberSessions,
+  members: readonly Member[],
 ): Promise<Finding | undefined> {
   for (const { name, session } of members) {
     const room = await readEtcdStorage(session, name, members);

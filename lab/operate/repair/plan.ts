@@ -3,12 +3,7 @@ import { errorTail, type Finding } from "../../../components/internal/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
-import {
-  expectedMachines,
-  type HostMachine,
-  machineNames,
-  readMachines,
-} from "../../hosts/machines.ts";
+import { type HostMachine, machineNames, machinesOf } from "../../hosts/machines.ts";
 import { orphans, visibleProcesses } from "../../hosts/processes.ts";
 import { localHostSession } from "../../hosts/sessions.ts";
 import { orphanSteps, staleLockStep } from "../../recovery/deadRun.ts";
@@ -296,12 +291,9 @@ export async function damageSteps(environment: string, outputs: Outputs): Promis
 }
 
 async function faultyMachines(environment: string, { topology }: Outputs): Promise<HostMachine[]> {
-  const names = machineNames(topology);
-  if (names.size === 0) return [];
-  const seen = await readMachines(localHostSession());
-  return (expectedMachines(names, environmentOwnerMark(environment), seen) ?? []).filter(
-    ({ state }) => state !== "running",
-  );
+  const owner = environmentOwnerMark(environment);
+  const machines = await machinesOf(localHostSession(), owner, machineNames(topology));
+  return machines.filter(({ state }) => state !== "running");
 }
 
 const UNKNOWN = "checks cannot run yet";

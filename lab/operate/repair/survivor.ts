@@ -4,8 +4,6 @@ import { LabError } from "../../hosts/errors.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
 import { step } from "../../recovery/step.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { contextOf } from "../../verify/findings/context.ts";
-import { membersOf } from "../../verify/findings/host.ts";
 import { saveBackup } from "../backup/backup.ts";
 import { judgeQuorum, memberStatesOf, membersInState } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
@@ -14,10 +12,7 @@ import { divergence, memberSessions } from "./members.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
   memberStatesOf(
-    membersOf(contextOf(environment, outputs)).map(({ name }) => [
-      name,
-      hostNamed(outputs.hosts, name),
-    ]),
+    memberSessions(environment, outputs).map(({ name }) => [name, hostNamed(outputs.hosts, name)]),
   );
 
 /**

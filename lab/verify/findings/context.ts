@@ -5,7 +5,7 @@ import {
   type Shell,
   sh,
 } from "../../../components/internal/index.ts";
-import { expectedMachines, machineNames, readMachines } from "../../hosts/machines.ts";
+import { machineNames, machinesOf } from "../../hosts/machines.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
@@ -37,9 +37,8 @@ export function contextOf(environment: string, outputs: Outputs): EnvironmentCon
   const here = { name: "this host", on: undefined, session: sessions(undefined) };
   const machines = machineNames(outputs.topology);
   const machine = (host: string) => async () => {
-    const seen = await readMachines(here.session);
-    const owner = environmentOwnerMark(environment);
-    const found = expectedMachines(machines, owner, seen)?.find((each) => each.host === host);
+    const all = await machinesOf(here.session, environmentOwnerMark(environment), machines);
+    const found = all.find((each) => each.host === host);
     return found ? machineFaults(found, environment) : [];
   };
   const hosts = Object.keys(outputs.hosts).map((on) => ({

@@ -173,7 +173,7 @@ async function stoppedFaults(
 
 const addressOf = (url: string): string => URL.parse(url)?.hostname ?? "";
 
-type Member = ReturnType<typeof membersOf>[number];
+export type Member = ReturnType<typeof membersOf>[number];
 
 /**
  * Returns the command that repairs an etcd member whose data is lost. The command depends on
@@ -238,14 +238,15 @@ export async function storedFaults(
   return [problem("etcd-network", what, markAsPlaced(sh`npx lab recover ${environment}`))];
 }
 
-export const membersOf = ({ outputs: { topology } }: EnvironmentContext) =>
-  topology.nodes
+export const membersOf = (context: EnvironmentContext) =>
+  context.outputs.topology.nodes
     .filter(({ kind }) => kind === "member")
     .map(({ id, name, facts }) => ({
       name,
       on: hostOf(id),
       client: facts.client ?? "",
       peer: facts.peer ?? "",
+      session: environmentHost(context, hostOf(id)).session,
     }));
 
 /** Returns a sentence that compares the number of responding etcd members with the quorum. */

@@ -4,12 +4,7 @@ import { clusterStore, engineVersion, lacksEngine } from "../../hosts/engineInfo
 import { etcdMember, storeKeys } from "../../hosts/etcd.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { filterByLabels, labelFilters } from "../../hosts/labels.ts";
-import {
-  expectedMachines,
-  type HostMachine,
-  machineNames,
-  readMachines,
-} from "../../hosts/machines.ts";
+import { type HostMachine, machineNames, machinesOf } from "../../hosts/machines.ts";
 import { needsRoot } from "../../hosts/netnsExec.ts";
 import type { Network } from "../../hosts/networks.ts";
 import { observe } from "../../hosts/observe.ts";
@@ -217,19 +212,6 @@ async function namespacesOf(
   };
   const names = (await namespaces()).filter((name) => wanted.includes(name));
   return Promise.all(names.map(withInterfaces));
-}
-
-/**
- * Returns the status of the VMs that are recorded in the Pulumi state. Without root, the list is
- * empty.
- */
-async function machinesOf(
-  session: HostSession,
-  owner: string,
-  names: ReadonlyMap<string, string>,
-): Promise<HostMachine[]> {
-  if (names.size === 0) return [];
-  return expectedMachines(names, owner, await readMachines(session)) ?? [];
 }
 
 async function volumesOf(
