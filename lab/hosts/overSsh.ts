@@ -68,6 +68,10 @@ export async function askOverSsh(
 export const runOverSsh = (...asked: Parameters<typeof askOverSsh>): Promise<string> =>
   askOverSsh(...asked).then(textOf);
 
+/** Like {@link runOverSsh}, with a time limit that is multiplied by the host's slowness. */
+export const runWithin = (access: HostAccess, script: string, limitMs: number): Promise<string> =>
+  runOverSsh(access, script, { timeoutMs: limitMs * (access.slowness ?? 1) });
+
 /**
  * The latest attempt to open each shared SSH connection and the attempt's start time, keyed by the
  * ssh arguments.

@@ -1,13 +1,12 @@
 import {
   assignments,
-  errorTail,
   type Facts,
   readFacts,
   readScript,
   scriptOf,
 } from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import { LabError } from "../errors.ts";
+import { failWith, LabError } from "../errors.ts";
 import { askOverSsh } from "../overSsh.ts";
 import type { HostSession } from "../session.ts";
 import { type EtcdKey, readKeys } from "./keys.ts";
@@ -38,12 +37,6 @@ export const etcdScriptText = (
 const inputOf = (...verb: Parameters<typeof etcdScriptText>): string =>
   `(\n${etcdScriptText(...verb)}\n) </dev/null`;
 
-const failedOn =
-  (name: string) =>
-  (error: unknown): never => {
-    throw new LabError(`${name}: ${errorTail(error, 3)}`);
-  };
-
 /**
  * Runs one function of an etcd script on a member's host and returns the `KEY VALUE` facts that the
  * function printed. Throws a LabError if the script fails.
@@ -55,7 +48,9 @@ export async function etcdScript(
   variables: Readonly<Record<string, string>>,
 ): Promise<Facts> {
   return readFacts(
-    await session.run(BOUNDED, LIMIT_MS, inputOf(script, verb, variables)).catch(failedOn(name)),
+    await session
+      .run(BOUNDED, LIMIT_MS, inputOf(script, verb, variables))
+      .catch(failWith(`${name}: `)),
   );
 }
 
@@ -71,7 +66,7 @@ export async function etcdDownload(
   const timeoutMs = LIMIT_MS * (access.slowness ?? 1);
   const { bytes: sent } = await askOverSsh(access, scriptOf(BOUNDED, inputOf(...verb)), {
     timeoutMs,
-  }).catch(failedOn(name));
+  }).catch(failWith(`${name}: `));
   const end = sent.indexOf(0);
   return { facts: readFacts(sent.toString("utf8", 0, end)), bytes: sent.subarray(end + 1) };
 }

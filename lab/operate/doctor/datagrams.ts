@@ -1,6 +1,6 @@
 import { type NeededPort, type PathEnd, testPort } from "../../../components/host/index.ts";
 import { type Finding, ok, skipped } from "../../../components/internal/index.ts";
-import { runOverSsh } from "../../hosts/overSsh.ts";
+import { runWithin } from "../../hosts/overSsh.ts";
 import { findingsOn } from "./finding.ts";
 import type { PlannedHost } from "./host.ts";
 
@@ -15,10 +15,7 @@ export interface UsedPort extends NeededPort {
 export const pathEndOf = ({ name, address, access }: PlannedHost): PathEnd => ({
   name,
   address,
-  run: (script) =>
-    runOverSsh(access, script, { timeoutMs: TIMEOUT_MS * (access.slowness ?? 1) }).catch(
-      () => undefined,
-    ),
+  run: (script) => runWithin(access, script, TIMEOUT_MS).catch(() => undefined),
 });
 
 /**

@@ -18,7 +18,7 @@ import { hostEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { runOverSsh, stopSharingSshConnection } from "../../hosts/overSsh.ts";
+import { runWithin, stopSharingSshConnection } from "../../hosts/overSsh.ts";
 import { checkSettings } from "../state/checkSettings.ts";
 import { readSettingsFile } from "../state/settingsFile.ts";
 import { installationFacts, isRepairPending } from "./installation.ts";
@@ -98,9 +98,8 @@ export async function refuseDeniedEngines(environment: string): Promise<void> {
  */
 async function askAsUser(config: Config, access: HostAccess): Promise<Facts> {
   const script = shellScript([ACCESS_FACTS, installationFacts(config)]);
-  const limits = { timeoutMs: TIMEOUT_MS * (access.slowness ?? 1) };
   const ask = async () => {
-    const facts = readFacts(await runOverSsh({ ...access, sudo: false }, script, limits));
+    const facts = readFacts(await runWithin({ ...access, sudo: false }, script, TIMEOUT_MS));
     if (!isGranted(facts)) await stopSharingSshConnection(access);
     return facts;
   };

@@ -16,13 +16,10 @@ import {
 } from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
-import { runOverSsh } from "../../hosts/overSsh.ts";
+import { runWithin } from "../../hosts/overSsh.ts";
 import { hostsOfSettings } from "../state/logins.ts";
 
 const TIMEOUT_MS = 5_000;
-
-const ask = (access: HostAccess, script: string): Promise<string> =>
-  runOverSsh(access, script, { timeoutMs: TIMEOUT_MS * (access.slowness ?? 1) });
 
 /**
  * Reports a firewall rule on the host, such as `ufw limit`, that limits the rate of SSH logins from
@@ -36,7 +33,8 @@ export async function judgeSshLimit(
   const firewall = readFirewall(facts);
   if (!firewall?.rules.some(isRateLimit)) return [];
   // Read SSH_CONNECTION without sudo, because sudo removes the variable from the environment.
-  const said = await ask({ ...access, sudo: false }, "printenv SSH_CONNECTION").catch((error) =>
+  const asUser = { ...access, sudo: false };
+  const said = await runWithin(asUser, "printenv SSH_CONNECTION", TIMEOUT_MS).catch((error) =>
     errorTail(error, 1),
   );
   const login = parseSshConnection(said);
@@ -60,7 +58,8 @@ export async function warnOfSshLimits(environment: string): Promise<void> {
     const access = accessToOwnHost(host);
     // Ignore a host that does not respond over SSH, because the `pulumi` command that follows will
     // report that host.
-    const printed = await ask(access, shellScript([FIREWALL_FACTS])).catch(() => "");
+    const script = shellScript([FIREWALL_FACTS]);
+    const printed = await runWithin(access, script, TIMEOUT_MS).catch(() => "");
     const findings = await judgeSshLimit(host.name, access, readFacts(printed));
     for (const { what, why, fix, caution } of findings) {
       const lines = [`warning: ${host.name}: ${what}`];

@@ -1,16 +1,9 @@
 import * as z from "zod";
-import {
-  errorTail,
-  hostNameOf,
-  run,
-  type StoredResource,
-  typesIn,
-} from "../../../components/internal/index.ts";
+import { hostNameOf, type StoredResource, typesIn } from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { recordedOwner } from "../../../stacks/settings/renamed.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { BACKEND_TIMEOUT_MS } from "../state/backend.ts";
+import { askBackend, stackNames } from "../state/backend.ts";
 import { type OwnHosts, ownHosts } from "../state/ownHosts.ts";
 import { parseStackConfig, stackConfigArguments } from "../state/stackConfig.ts";
 import { engineHostOf, hostsIn, parseExport, stackExportArguments } from "../state/stackExport.ts";
@@ -42,32 +35,14 @@ export interface StateObjects {
 /** An empty set of recorded objects, for an environment that has no Pulumi state. */
 export const NO_STATE_OBJECTS: StateObjects = { ids: new Set(), made: [], hosts: {} };
 
-/**
- * Runs a `pulumi` command and returns its parsed JSON output. If the command fails, throws a
- * LabError that includes `advice`.
- */
-async function pulumi(
-  args: readonly string[],
-  env: NodeJS.ProcessEnv,
-  advice: string,
-): Promise<unknown> {
-  const options = { cwd: PROJECT, env, timeoutMs: BACKEND_TIMEOUT_MS };
-  const text = await run("pulumi", [...args, "--non-interactive"], options).catch((error) => {
-    throw new LabError(`pulumi ${args.join(" ")} failed (${advice}):\n${errorTail(error, 3)}`);
-  });
-  return JSON.parse(text);
-}
-
-const Stacks = z.array(z.object({ name: z.string() }));
+const pulumi = (args: readonly string[], env: NodeJS.ProcessEnv, advice: string) =>
+  askBackend(args, env, `pulumi ${args.join(" ")} failed (${advice})`);
 
 /** Returns the environments in the Pulumi backend. */
 export async function listStacks(env: NodeJS.ProcessEnv): Promise<ReadonlySet<string>> {
-  const listed = await pulumi(
-    ["stack", "ls", "--json"],
-    env,
-    "is a state damaged? npx lab recover ENVIRONMENT",
-  );
-  return new Set(Stacks.parse(listed).map(({ name }) => name.slice(name.lastIndexOf("/") + 1)));
+  const advice = "is a state damaged? npx lab recover ENVIRONMENT";
+  const names = await stackNames(env, `pulumi stack ls --json failed (${advice})`);
+  return new Set(names.map((name) => name.slice(name.lastIndexOf("/") + 1)));
 }
 
 /** Reads the objects in the state of an environment; secrets stay encrypted. */

@@ -1,13 +1,12 @@
 import {
-  errorTail,
   type FactScript,
   type Finding,
   readFacts,
   shellScript,
 } from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
-import { LabError } from "../../hosts/errors.ts";
-import { runOverSsh } from "../../hosts/overSsh.ts";
+import { failWith, LabError } from "../../hosts/errors.ts";
+import { runWithin } from "../../hosts/overSsh.ts";
 import { stepFor } from "../../recovery/step.ts";
 import { hasStore, type Outputs } from "../../verify/declared/outputs.ts";
 
@@ -65,12 +64,9 @@ async function endpointsOn(
   call: FactScript["call"],
   limitMs: number,
 ): Promise<string[]> {
-  const { slowness = 1 } = access;
   const script = shellScript([{ script: SCRIPT, call }]);
-  const printed = await runOverSsh(access, script, { timeoutMs: limitMs * slowness }).catch(
-    (error) => {
-      throw new LabError(`the endpoints of ${name} could not be removed: ${errorTail(error, 3)}`);
-    },
+  const printed = await runWithin(access, script, limitMs).catch(
+    failWith(`the endpoints of ${name} could not be removed: `),
   );
   return readFacts(printed)
     .all("endpoint")

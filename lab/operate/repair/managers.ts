@@ -1,6 +1,5 @@
 import { failureTolerance } from "../../../components/etcd/index.ts";
 import {
-  errorTail,
   type Facts,
   type Finding,
   isStepOf,
@@ -9,8 +8,8 @@ import {
   shellScript,
   stepNameOf,
 } from "../../../components/internal/index.ts";
-import { LabError } from "../../hosts/errors.ts";
-import { runOverSsh } from "../../hosts/overSsh.ts";
+import { failWith, LabError } from "../../hosts/errors.ts";
+import { runWithin } from "../../hosts/overSsh.ts";
 import { hostNamed, hostSessions } from "../../hosts/sshSessions.ts";
 import { managersOf } from "../../hosts/swarm.ts";
 import { step, stepOn } from "../../recovery/step.ts";
@@ -272,12 +271,7 @@ async function onNode(
   const access = hostNamed(outputs.hosts, name);
   const address = lanAddress(outputs, name);
   const all = { ADDRESS: address, DATA_ADDRESS: address, ...variables };
-  const { slowness = 1 } = access;
   const script = shellScript([{ script: SCRIPTS[verb], variables: all, call: `set -e\n${verb}` }]);
-  const printed = await runOverSsh(access, script, { timeoutMs: NODE_MS * slowness }).catch(
-    (error) => {
-      throw new LabError(`${name}: ${errorTail(error, 3)}`);
-    },
-  );
+  const printed = await runWithin(access, script, NODE_MS).catch(failWith(`${name}: `));
   return readFacts(printed);
 }

@@ -1,10 +1,21 @@
 import * as z from "zod";
-import { errorTail, run, sh } from "../../../components/internal/index.ts";
+import { run, sh } from "../../../components/internal/index.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { LabError } from "../../hosts/errors.ts";
+import { failWith } from "../../hosts/errors.ts";
 
 /** The time limit of a `pulumi` command that only queries the state backend. */
 export const BACKEND_TIMEOUT_MS = 60_000;
+
+/** Runs a `pulumi` command that prints JSON. If the command fails, the error starts with `failure`. */
+export async function askBackend(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  failure: string,
+): Promise<unknown> {
+  const options = { cwd: PROJECT, env, timeoutMs: BACKEND_TIMEOUT_MS };
+  const asked = run("pulumi", [...args, "--non-interactive"], options);
+  return JSON.parse(await asked.catch(failWith(`${failure}:\n`)));
+}
 
 /**
  * Returns the URL of the backend where Pulumi keeps states; `env` overrides this process's
@@ -14,15 +25,17 @@ export const BACKEND_TIMEOUT_MS = 60_000;
 export async function backendUrl(env: NodeJS.ProcessEnv = {}): Promise<string> {
   const { PULUMI_BACKEND_URL: given } = { ...process.env, ...env };
   if (given) return given;
-  const options = { cwd: PROJECT, env, timeoutMs: BACKEND_TIMEOUT_MS };
-  const asked = run("pulumi", ["whoami", "--verbose", "--json", "--non-interactive"], options);
-  const whoami = await asked.catch((error) => {
-    throw new LabError(`cannot determine Pulumi's backend:\n${errorTail(error, 3)}`);
-  });
-  return (JSON.parse(whoami) as { url: string }).url;
+  const args = ["whoami", "--verbose", "--json"];
+  const whoami = await askBackend(args, env, "cannot determine Pulumi's backend");
+  return (whoami as { url: string }).url;
 }
 
 const Stacks = z.array(z.object({ name: z.string() }));
+
+export async function stackNames(env: NodeJS.ProcessEnv, failure: string): Promise<string[]> {
+  const listed = await askBackend(["stack", "ls", "--json"], env, failure);
+  return Stacks.parse(listed).map(({ name }) => name);
+}
 
 /**
  * Returns the organizations on Pulumi Cloud that have a stack for this environment, except the
@@ -32,13 +45,7 @@ export async function otherOrganizations(
   environment: string,
   env: NodeJS.ProcessEnv = {},
 ): Promise<string[]> {
-  const options = { cwd: PROJECT, env, timeoutMs: BACKEND_TIMEOUT_MS };
-  const listed = await run("pulumi", ["stack", "ls", "--json", "--non-interactive"], options).catch(
-    (error) => {
-      throw new LabError(`the stacks on Pulumi Cloud could not be listed:\n${errorTail(error, 3)}`);
-    },
-  );
-  const names = Stacks.parse(JSON.parse(listed)).map(({ name }) => name);
+  const names = await stackNames(env, "the stacks on Pulumi Cloud could not be listed");
   return names
     .filter((name) => name.endsWith(`/${environment}`))
     .map((name) => name.slice(0, name.indexOf("/")));

@@ -5,7 +5,7 @@ import {
   type StoredResource,
 } from "../../../components/internal/index.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
-import { LabError } from "../../hosts/errors.ts";
+import { failWith } from "../../hosts/errors.ts";
 import { exportState, importState } from "../../recovery/stack.ts";
 import { NO_STACK } from "./stackExport.ts";
 
@@ -18,9 +18,7 @@ export async function editState(
   failure: string,
   edit: (resources: readonly StoredResource[]) => readonly StoredResource[],
 ): Promise<void> {
-  const fail = (error: unknown): never => {
-    throw new LabError(`${failure}:\n${errorTail(error, 3)}`);
-  };
+  const fail = failWith(`${failure}:\n`);
   const exported = await exportState(stack).catch(
     (error): ExportedState => (NO_STACK.test(errorTail(error, 3)) ? {} : fail(error)),
   );

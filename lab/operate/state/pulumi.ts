@@ -1,7 +1,7 @@
 import { errorTail, run, sh } from "../../../components/internal/index.ts";
 import { backUpStateFiles } from "../../../toolchain/copies.ts";
 import { stream } from "../../../toolchain/run.ts";
-import { LabError } from "../../hosts/errors.ts";
+import { failWith, LabError } from "../../hosts/errors.ts";
 import { isCloud } from "../../recovery/stack.ts";
 import { backendUrl, organizationFix, otherOrganizations } from "./backend.ts";
 import { prepareForPulumiCommand } from "./engineIdentity.ts";
@@ -55,9 +55,7 @@ export async function hasStack(environment: string): Promise<boolean> {
 export async function createPulumiStack(environment: string): Promise<void> {
   await refuseSecondTeamStack(environment);
   await run("pulumi", ["stack", "init", environment, "--no-select", "--non-interactive"]).catch(
-    (error) => {
-      throw new LabError(`the stack ${environment} could not be created:\n${errorTail(error, 3)}`);
-    },
+    failWith(`the stack ${environment} could not be created:\n`),
   );
 }
 
