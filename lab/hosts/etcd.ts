@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { readScript } from "../../components/internal/index.ts";
-import { leafKeys, Node } from "./etcd/keys.ts";
+import { leafKeys, V2Response } from "./etcd/keys.ts";
 import { ProbeError } from "./probeError.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
@@ -89,7 +89,7 @@ export async function storedNetwork(session: HostSession, id: string) {
 export async function storeKeys(
   session: HostSession,
 ): Promise<{ readonly key: string; readonly meaning: string }[]> {
-  const found = await readKey(session, `/docker?recursive=true`, z.object({ node: Node }));
+  const found = await readKey(session, `/docker?recursive=true`, V2Response);
   return leafKeys(found?.node ?? {})
     .flatMap(({ key }) => key ?? [])
     .sort()
@@ -101,11 +101,7 @@ export async function storeKeys(
  * line. Returns undefined if /docker does not exist. Throws if etcd has no quorum.
  */
 export async function engineKeys(session: HostSession): Promise<string | undefined> {
-  const found = await readKey(
-    session,
-    `/docker?recursive=true&quorum=true`,
-    z.object({ node: Node }),
-  );
+  const found = await readKey(session, `/docker?recursive=true&quorum=true`, V2Response);
   if (!found) return undefined;
   const permanentKeys = leafKeys(found.node, ({ expiration }) => expiration === undefined);
   const lines = permanentKeys.map(({ key = "", value = "" }) => {

@@ -7,6 +7,7 @@ import {
   withoutPrefix,
 } from "../../components/internal/index.ts";
 import { containersByName, readContainers, SERVICE_LABEL } from "./containers.ts";
+import { engineVersion } from "./engineInfo.ts";
 import { parseInterfaces } from "./interfaces.ts";
 import { type Network, readNetworks } from "./networks.ts";
 import { ProbeError } from "./probeError.ts";
@@ -137,12 +138,7 @@ const runHere: Runner = (command, timeoutMs, signal, input) => {
 };
 
 export async function engineAnswers(): Promise<boolean> {
-  const version = await localHostSession().runOrUndefined([
-    "docker",
-    "version",
-    "--format",
-    "{{.Server.Version}}",
-  ]);
+  const version = await engineVersion(localHostSession());
   return version !== undefined;
 }
 

@@ -46,8 +46,10 @@ const Node = z.object({
  * not a swarm manager or if the managers have no quorum.
  */
 export async function swarmNodes(session: HostSession): Promise<SwarmNode[]> {
-  const printed = await queryManager(session, "docker node inspect $(docker node ls --quiet)");
-  return readJson(z.array(Node), printed, "docker node inspect").map(
+  const command = "docker node inspect $(docker node ls --quiet)";
+  const { ok, text } = await session.outcome(["sh", "-c", command]);
+  if (!ok) throw managerError(text);
+  return readJson(z.array(Node), text, "docker node inspect").map(
     ({ ID, Spec, Description, Status, ManagerStatus }) => ({
       id: ID,
       name: Spec.Labels?.["dockernet.host"] ?? Description.Hostname,
@@ -285,12 +287,6 @@ export async function swarmReplicas(
   service: string,
 ): Promise<number | undefined> {
   return (await serviceOf(session, service))?.Spec.Mode.Replicated?.Replicas;
-}
-
-async function queryManager(session: HostSession, command: string): Promise<string> {
-  const { ok, text } = await session.outcome(["sh", "-c", command]);
-  if (ok) return text;
-  throw managerError(text);
 }
 
 /**

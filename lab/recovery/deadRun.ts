@@ -1,13 +1,17 @@
 import type { Finding } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
-import { orphans, type Process, terminateProcesses, visibleProcesses } from "../hosts/processes.ts";
+import { orphans, terminateProcesses, visibleProcesses } from "../hosts/processes.ts";
 import { describeLock, type UnprovenLock } from "./lockGate.ts";
 import { age, type Lock } from "./locks.ts";
 import { step, stepFor } from "./step.ts";
 
 /** Returns a step that ends the plugins of a killed Pulumi run, which may still be at work. */
-export const orphanSteps = (plugins: readonly Process[]): Finding[] =>
-  stepFor(plugins, {
+export function orphanStepsIn(
+  checkout: string,
+  backendUrl = process.env.PULUMI_BACKEND_URL ?? "",
+): Finding[] {
+  const plugins = orphans(visibleProcesses() ?? [], { checkout, backendUrl });
+  return stepFor(plugins, {
     id: "run-orphans",
     what:
       "orphaned processes of an interrupted run: " +
@@ -21,6 +25,7 @@ export const orphanSteps = (plugins: readonly Process[]): Finding[] =>
       );
     },
   });
+}
 
 export const staleLockStep = (
   { file, owner, since }: Lock,
@@ -34,11 +39,6 @@ export const staleLockStep = (
     fix: `removes ${file}`,
     repair: remove,
   });
-
-export function orphanStepsIn(checkout: string): Finding[] {
-  const backendUrl = process.env.PULUMI_BACKEND_URL ?? "";
-  return orphanSteps(orphans(visibleProcesses() ?? [], { checkout, backendUrl }));
-}
 
 export const unprovenLockStep = (lock: UnprovenLock, cancel: () => Promise<unknown>): Finding =>
   step({

@@ -2,14 +2,13 @@ import { endpointOf, isSameMachine, type Machine, machineOf } from "../../compon
 import {
   EtcdQuorumRecord,
   inPlain,
+  LOCAL_COMMAND,
   nameIn,
   type StoredResource,
   typeIn,
 } from "../../components/internal/index.ts";
 import { withoutLostServices } from "./composeRecord.ts";
 import { referenceTo, without } from "./state.ts";
-
-const LOCAL_COMMAND = "command:local:Command";
 
 /** The steps that run on the workstation, but describe their component's object on a host. */
 const LOCAL_STEPS: Readonly<Record<string, readonly string[]>> = {

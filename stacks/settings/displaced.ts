@@ -1,4 +1,9 @@
-import { nameIn, type StoredResource, SwarmNodeRecord } from "../../components/internal/index.ts";
+import {
+  nameIn,
+  REMOTE_COMMAND,
+  type StoredResource,
+  SwarmNodeRecord,
+} from "../../components/internal/index.ts";
 import { checkedLabs } from "../compat/firstRelease.ts";
 import { LAB_TYPE } from "../labs/index.ts";
 import { nodeNames } from "./practiceNodes.ts";
@@ -57,9 +62,7 @@ function displacedHosts({ given, nodes }: StackConfig, state: readonly StoredRes
     "dockernet:index:PracticeVm",
   );
   if (practiceNodes.length === 0) {
-    const ownHosts = namesOf(state, "command:remote:Command").flatMap(
-      (name) => name.split("@")[1] ?? [],
-    );
+    const ownHosts = namesOf(state, REMOTE_COMMAND).flatMap((name) => name.split("@")[1] ?? []);
     return [...new Set(ownHosts)].map((name) => `the resources on the host ${name}`);
   }
   if (given.includes(nodes.lab)) return [];

@@ -8,7 +8,6 @@ import { parseJsonOrUndefined } from "../readJson.ts";
  * number are kept as strings of digits.
  */
 const Count = z.union([z.int(), z.string().regex(/^-?\d+$/)]);
-type Count = z.infer<typeof Count>;
 
 /**
  * Matches a JSON field whose number has so many digits that JavaScript may round it. Text inside a
@@ -39,16 +38,7 @@ export const EtcdKey = z.strictObject({
 export type EtcdKey = z.infer<typeof EtcdKey>;
 
 /** A key or directory in a response of etcd's v2 API. */
-export interface Node {
-  readonly key?: string | undefined;
-  readonly dir?: boolean | undefined;
-  readonly value?: string | undefined;
-  readonly sha256?: string | undefined;
-  readonly modifiedIndex?: Count | undefined;
-  readonly expiration?: string | undefined;
-  readonly nodes?: readonly Node[] | undefined;
-}
-export const Node: z.ZodType<Node> = z.object({
+const Node = z.object({
   key: z.string().optional(),
   dir: z.boolean().optional(),
   value: z.string().optional(),
@@ -59,7 +49,8 @@ export const Node: z.ZodType<Node> = z.object({
     return z.array(Node).optional();
   },
 });
-const V2 = z.object({ node: Node });
+type Node = z.infer<typeof Node>;
+export const V2Response = z.object({ node: Node });
 const V3 = z.object({
   kvs: z
     .array(
@@ -80,17 +71,15 @@ const sha256 = (text: string): string => createHash("sha256").update(text).diges
  * Returns the SHA-256 hash of a key's value. A host with python3 sends the hash instead of the
  * value; otherwise the hash is computed locally.
  */
-const hashOf = (found: {
-  readonly value?: string | undefined;
-  readonly sha256?: string | undefined;
-}): string => found.sha256 ?? sha256(found.value ?? "");
+const hashOf = (found: Pick<Node, "value" | "sha256">): string =>
+  found.sha256 ?? sha256(found.value ?? "");
 
 /**
  * Parses the key listings of etcd's v2 and v3 APIs into one list. Returns undefined if either
  * response is invalid.
  */
 export function readKeys(v2: string | undefined, v3: string | undefined): EtcdKey[] | undefined {
-  const v2Response = V2.safeParse(parsedExactly(v2));
+  const v2Response = V2Response.safeParse(parsedExactly(v2));
   const v3Response = V3.safeParse(parsedExactly(v3));
   if (!v2Response.success || !v3Response.success) return undefined;
   const v3Keys = v3Response.data.kvs

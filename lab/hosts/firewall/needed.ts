@@ -51,7 +51,7 @@ export const isolationRulesOfBridge = (firewall: Firewall, bridge: string): Rule
   return firewall.rules.filter((rule) => found.includes(rule));
 };
 
-const matchesOnInterface = ({ conditions }: Rule): boolean =>
+const matchesOnInterface = ({ conditions }: Pick<Rule, "conditions">): boolean =>
   conditions.some(({ of }) => of === "in" || of === "out");
 
 const dropsBetween = (all: readonly RulePath[], from: string, to: string): RulePath | undefined =>
@@ -126,7 +126,7 @@ export function missingRulesOfNetworks(
     const allowsOutbound = forward.some(
       ({ rule, conditions }) =>
         rule.target === "ACCEPT" &&
-        conditions.some(({ of }) => of === "in" || of === "out") &&
+        matchesOnInterface({ conditions }) &&
         mayHold(conditions, { ...out, destination: [OUTSIDE.address] }),
     );
     const isIsolated = bridges.every(

@@ -6,6 +6,7 @@ import { writeDurably } from "../../../toolchain/copies.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { Digest, digestOf, EtcdKey } from "../../hosts/etcd/keys.ts";
+import { parseJsonOrUndefined } from "../../hosts/readJson.ts";
 import { packArchive, unpackArchive, unpackedLength } from "./archive.ts";
 
 /**
@@ -99,7 +100,8 @@ export function unpackBackup(content: Buffer, file: string): Backup {
   const files = unpackArchive(content);
   if (!files) throw refuse("it is not a tar archive, or it is truncated");
   const named = new Map(files.map((each) => [each.name, each.content]));
-  const manifest = Manifest.safeParse(jsonOf(named.get(MANIFEST)));
+  const jsonIn = (name: string) => parseJsonOrUndefined(named.get(name)?.toString("utf8"));
+  const manifest = Manifest.safeParse(jsonIn(MANIFEST));
   if (!manifest.success)
     throw refuse(`its ${MANIFEST} is missing, damaged or from another version of dockernet`);
   for (const [name, sum] of Object.entries(manifest.data.files)) {
@@ -109,7 +111,7 @@ export function unpackBackup(content: Buffer, file: string): Backup {
     if (bytes !== sum.bytes || sha256 !== sum.sha256)
       throw refuse(`${name} is damaged: its SHA-256 does not match the manifest`);
   }
-  const keys = z.array(EtcdKey).safeParse(jsonOf(named.get(KEYS)));
+  const keys = z.array(EtcdKey).safeParse(jsonIn(KEYS));
   if (!keys.success || digestOf(keys.data).sha256 !== manifest.data.keys.sha256)
     throw refuse(`${KEYS} is damaged`);
   return {
@@ -132,14 +134,6 @@ export async function unpackedBytes({ data }: Pick<Backup, "data">): Promise<num
       : `the data unpacks to more than ${MAX_UNPACKED_GIB} GiB, ` +
           `the limit of lab backup and lab restore; use etcdctl snapshot`,
   );
-}
-
-function jsonOf(content: Buffer | undefined): unknown {
-  try {
-    return JSON.parse(content?.toString("utf8") ?? "");
-  } catch {
-    return undefined;
-  }
 }
 
 /** Reads a backup; throws a LabError if the file is missing or not a backup. */

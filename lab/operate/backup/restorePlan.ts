@@ -1,5 +1,6 @@
 import {
   counted,
+  REMOTE_COMMAND,
   type StoredResource,
   scriptRunOf,
   stepNameOf,
@@ -52,7 +53,7 @@ export const isFromOtherCluster = (
 /** An overlay network's scripts print the network's id, except those that read a host's MTU. */
 const printsNetworkId = (resource: StoredResource): boolean =>
   resource.urn.includes(":OverlayNetwork$") &&
-  resource.type === "command:remote:Command" &&
+  resource.type === REMOTE_COMMAND &&
   !/-mtu-\d+$/.test(stepNameOf(resource));
 
 /** True if the backup contains every overlay network that is recorded in the Pulumi state. */

@@ -4,9 +4,8 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { type HostMachine, machineNames, machinesOf } from "../../hosts/machines.ts";
-import { orphans, visibleProcesses } from "../../hosts/processes.ts";
 import { localHostSession } from "../../hosts/sessions.ts";
-import { orphanSteps, staleLockStep } from "../../recovery/deadRun.ts";
+import { orphanStepsIn, staleLockStep } from "../../recovery/deadRun.ts";
 import type { PassedGate } from "../../recovery/lockGate.ts";
 import { step } from "../../recovery/step.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";
@@ -26,7 +25,7 @@ import { endDrill, readJournal } from "../state/journal.ts";
 import { passGateOf, removeLock } from "../state/locks.ts";
 import { lostState, notUp } from "../state/lost.ts";
 import { outputsIn, readOutputs } from "../state/outputs.ts";
-import { NO_STACK, readExport } from "../state/stackExport.ts";
+import { type Deployment, NO_STACK, readExport } from "../state/stackExport.ts";
 import { up } from "../state/up.ts";
 import { driftSteps } from "./drifted.ts";
 import { endpointSteps } from "./endpoints.ts";
@@ -125,8 +124,6 @@ async function planAfter(
   return planFromChecks(environment, state, outputs, { deadRun, halfDone });
 }
 
-type State = Awaited<ReturnType<typeof readExport>>;
-
 const EMPTY_PLAN: RepairPlan = { steps: [], first: [], foreign: [], checks: 0 };
 
 /**
@@ -141,7 +138,7 @@ const planWithoutChecks = (environment: string, steps: readonly Finding[]): Repa
 /** Returns steps that remove the processes and locks of a killed Pulumi run. */
 function stepsAfterDeadRun({ stale }: PassedGate, url: string): Finding[] {
   return [
-    ...orphanSteps(orphans(visibleProcesses() ?? [], { checkout: PROJECT, backendUrl: url })),
+    ...orphanStepsIn(PROJECT, url),
     ...stale.map((lock) => staleLockStep(lock, () => removeLock(lock))),
   ];
 }
@@ -160,7 +157,7 @@ async function stepsForLostState(environment: string, url: string): Promise<Find
 }
 
 /** Reads an environment's Pulumi state. Throws if the state is missing, empty or unreadable. */
-async function readState(environment: string): Promise<State> {
+async function readState(environment: string): Promise<Deployment> {
   const state = await readExport(environment).catch(async (error) => {
     if (NO_STACK.test(errorTail(error, 3))) throw await noState(environment);
     throw new LabError(
@@ -171,7 +168,7 @@ async function readState(environment: string): Promise<State> {
   return state;
 }
 
-function stepsForPendingOperations(environment: string, { pending }: State): Finding[] {
+function stepsForPendingOperations(environment: string, { pending }: Deployment): Finding[] {
   if (pending.length === 0) return [];
   return [refreshStep(environment, `a run was interrupted while ${pending.join(", ")}`)];
 }
@@ -182,7 +179,7 @@ function stepsForPendingOperations(environment: string, { pending }: State): Fin
  */
 async function stepToThisEngine(
   environment: string,
-  { resources }: State,
+  { resources }: Deployment,
   mayMove = false,
 ): Promise<Finding | undefined> {
   const problem = await engineProblem(environment, resources, "check");
@@ -211,7 +208,7 @@ function stepToEndDrill(environment: string): Finding | undefined {
  */
 async function stepsForUnrecorded(
   environment: string,
-  state: State,
+  state: Deployment,
   outputs: Outputs | undefined,
 ): Promise<Finding[]> {
   if (state.pending.length > 0) return [];
@@ -221,7 +218,7 @@ async function stepsForUnrecorded(
 /** Runs the environment's checks, and builds a repair plan from the failures. */
 async function planFromChecks(
   environment: string,
-  state: State,
+  state: Deployment,
   outputs: Outputs,
   {
     deadRun,

@@ -34,12 +34,6 @@ export const isRecreatedWithLab = ({ urn, type, custom }: StoredResource): boole
   !RECORDS.test(urn) &&
   !urn.includes("ImageCopy$command:remote:");
 
-/** Returns the resources to replace in order to recreate the given labs. */
-const resourcesToRecreate = (
-  labs: readonly string[],
-  resources: readonly StoredResource[],
-): StoredResource[] => ownedBy(labs, resources).filter(isRecreatedWithLab);
-
 /**
  * How much of a lab to recreate: only the containers with their network connections, or every
  * resource that holds no data.
@@ -55,7 +49,8 @@ export async function rebuild(
   labs: readonly string[],
   extent: RebuildScope,
 ): Promise<number> {
-  const all = resourcesToRecreate(labs, (await readExport(environment)).resources);
+  const { resources } = await readExport(environment);
+  const all = ownedBy(labs, resources).filter(isRecreatedWithLab);
   const containers = all.filter(({ type }) => type === "docker:index/container:Container");
   return replace(environment, urnsOf(extent === "containers" ? containers : all));
 }

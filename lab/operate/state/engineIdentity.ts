@@ -22,6 +22,7 @@ import { backendUrl, organizationFix, otherOrganizations } from "./backend.ts";
 import { endDrill } from "./journal.ts";
 import { labelledObjects, needsNoEngineHere } from "./labelled.ts";
 import { checkoutFix, stateProblem } from "./lost.ts";
+import { DESTROY } from "./pulumiArguments.ts";
 import { isCreatedByProvider, recordedResources, type StackOptions } from "./stackExport.ts";
 
 const SCRIPT = new URL("../../../components/host/identity/identity.sh", import.meta.url);
@@ -160,7 +161,6 @@ export async function requireEngine(environment: string): Promise<void> {
 
 /** The `pulumi` subcommands that run the program and apply changes. */
 const UPDATES = ["up", "update", "watch"];
-const DESTROYS = ["destroy", "down", "dn"];
 
 /**
  * Runs before a `pulumi` command. Throws if the command would change objects that belong to another
@@ -183,5 +183,5 @@ export async function prepareForPulumiCommand(
   const updates = UPDATES.includes(command);
   const found = await engineProblem(environment, resources, updates ? "check" : "same_engine");
   if (found) throw errorFromFinding(found);
-  if (updates || DESTROYS.includes(command)) await endDrill(environment);
+  if (updates || DESTROY.has(command)) await endDrill(environment);
 }

@@ -1,4 +1,4 @@
-import { nameOf, type StoredResource } from "../../../components/internal/index.ts";
+import { nameOf, REMOTE_COMMAND, type StoredResource } from "../../../components/internal/index.ts";
 import { editState } from "./editState.ts";
 
 /**
@@ -13,7 +13,7 @@ export async function retainGoneScripts(
   recorded: readonly StoredResource[],
 ): Promise<void> {
   const wouldLogIn = (resource: StoredResource): boolean =>
-    resource.type === "command:remote:Command" &&
+    resource.type === REMOTE_COMMAND &&
     !resource.retainOnDelete &&
     gone.some((host) => nameOf(resource).endsWith(`@${host}`));
   if (!recorded.some(wouldLogIn)) return;

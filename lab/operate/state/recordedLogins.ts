@@ -2,7 +2,9 @@ import { isDeepStrictEqual } from "node:util";
 import { dialLimits } from "../../../components/host/index.ts";
 import {
   asSecret,
+  DOCKER_PROVIDER,
   nameOf,
+  REMOTE_COMMAND,
   revealed,
   type StoredResource,
   sshOptions,
@@ -43,11 +45,11 @@ export const withLoginsOf = (
   resources.map((resource) => {
     const name = nameOf(resource);
     const { type, inputs, outputs } = resource;
-    const isScript = type === "command:remote:Command" && use === "destroy";
+    const isScript = type === REMOTE_COMMAND && use === "destroy";
     const host = hosts.find((each) =>
       isScript ? name.endsWith(`@${each.name}`) : name === each.name,
     );
-    if (!host || !(isScript || type === "pulumi:providers:docker")) return resource;
+    if (!host || !(isScript || type === DOCKER_PROVIDER)) return resource;
     const loginOf = isScript ? scriptLogin : engineLogin;
     const change = (values: Values) => ({ ...values, ...loginOf(host, values) });
     return {
