@@ -8,11 +8,19 @@ import {
   Container,
   type ContainerArgs,
   type NetworkPlace,
+  OutsideHost,
   RemoteEngine,
 } from "../../components/index.ts";
-import { isEngineNetwork, objectName, ownerLabels } from "../../components/internal/index.ts";
+import {
+  interfaceName,
+  isEngineNetwork,
+  objectName,
+  ownerLabels,
+  ownerOf,
+} from "../../components/internal/index.ts";
 import { withAliasesOutsideLab } from "../compat/firstRelease.ts";
 import { LAB_TYPE, type LabName } from "../labs/index.ts";
+import { outsideHostParts } from "../topology/ofComponents.ts";
 import {
   type ContainerPart,
   containerPart,
@@ -209,6 +217,31 @@ export class Lab extends pulumi.ComponentResource {
     );
     this.record(networkPart(nameOnEngine, { driver: "bridge", subnet, gateway }, this.site.on));
     return withKnownName({ name: nameOnEngine, networkName });
+  }
+
+  /**
+   * Creates a simulated outside host: a web server in a network namespace that a veth pair connects
+   * to the lab's host. `keeper` is the container that keeps the namespace alive. The host's end of
+   * the pair is named both by a string (`hostEnd`) and by a Pulumi output (`output`).
+   */
+  outsideHost(base: string, interfaceBase: string, subnet: string, port: number) {
+    const { identity } = this.dependencies;
+    const keeper = this.named(base);
+    const cable = { interface: interfaceName(identity, interfaceBase), subnet };
+    const { interface: output } = new OutsideHost(
+      base,
+      {
+        ...cable,
+        containerName: keeper,
+        image: this.site.image("box"),
+        port,
+        owner: ownerOf(identity),
+        labels: this.labels,
+      },
+      this.onEngine(),
+    );
+    this.record(...outsideHostParts(keeper, cable, port, this.site.on));
+    return { keeper, hostEnd: cable.interface, output };
   }
 
   /**

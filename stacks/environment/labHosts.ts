@@ -7,10 +7,9 @@ import {
   ownerOf,
   withoutPrivateKey,
 } from "../../components/internal/index.ts";
-import type { LabName } from "../labs/index.ts";
 import type { HostAccess } from "../settings/access.ts";
 import type { OwnHost } from "../settings/hosts.ts";
-import { nodeAddresses, nodeVolume } from "../settings/practiceNodes.ts";
+import { nodeAddresses, nodeVolume, type PracticeNodes } from "../settings/practiceNodes.ts";
 import type { Config } from "../settings/resolved.ts";
 import { practiceNodeParts } from "../topology/ofComponents.ts";
 import { hostPart, type TopologyPart } from "../topology/parts.ts";
@@ -156,20 +155,14 @@ function practiceNodes(
 }
 
 /** The settings and resources that all practice nodes of an environment share. */
-interface PracticeNodeContext {
+interface PracticeNodeContext extends Pick<PracticeNodes, "lab" | "image" | "slowness"> {
   readonly identity: Identity;
   readonly dependencies: LabDependencies;
   readonly nodes: Lab;
-  /** The lab whose settings configure the practice nodes. */
-  readonly lab: LabName;
   readonly lan: Network;
   readonly userKey: SshKey;
   /** The address of each practice node, by node name. */
   readonly addresses: Readonly<Record<string, string>>;
-  /** The image of practice nodes that run as containers. */
-  readonly image: "node" | "node13";
-  /** The timeout multiplier for practice nodes that run as containers. */
-  readonly slowness: number;
 }
 
 /** The values that differ from one practice node to the next. */

@@ -36,7 +36,6 @@ export function vethPairPart(
  */
 export function outsideHostParts(
   keeper: string,
-  image: string,
   { subnet, ...end }: { readonly interface: string; readonly subnet: string },
   port: number,
   on?: HostName,
@@ -46,7 +45,7 @@ export function outsideHostParts(
   const hostEnd = { ...end, address: `${hostAddress(subnet, 1)}/${prefix}` };
   const outsideEnd = { interface: "eth0", address: `${hostAddress(subnet, 2)}/${prefix}` };
   return [
-    containerPart({ name: keeper, image, networks: ["host"], on }),
+    containerPart({ name: keeper, image: "box", networks: ["host"], on }),
     { nodes: [outside], links: [vethPairLink(hostId(on), hostEnd, outside.id, outsideEnd)] },
   ];
 }
@@ -57,12 +56,11 @@ export function outsideHostParts(
  */
 export const linkedContainerParts = (
   name: string,
-  image: string,
   target: string,
   alias: string,
   on?: HostName,
 ): TopologyPart[] => [
-  containerPart({ name, image, networks: ["bridge"], on }),
+  containerPart({ name, image: "box", networks: ["bridge"], on }),
   {
     links: [
       {

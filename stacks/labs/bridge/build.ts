@@ -1,5 +1,4 @@
-import { OutsideHost } from "../../../components/index.ts";
-import { hostAddress, interfaceName, ownerOf } from "../../../components/internal/index.ts";
+import { hostAddress } from "../../../components/internal/index.ts";
 import {
   attached,
   doesNotResolveCheck,
@@ -19,8 +18,6 @@ import {
   type Lab,
   type Network,
 } from "../../environment/lab.ts";
-import type { SharedResources } from "../../environment/shared.ts";
-import { outsideHostParts } from "../../topology/ofComponents.ts";
 import type { LabSettings } from "../index.ts";
 import { OUTSIDE_INTERFACE } from "./description.ts";
 
@@ -49,11 +46,7 @@ type Named = Pick<CreatedContainer, "base" | "name">;
  * a user-defined bridge, and a simulated outside host whose web server responds with the client's
  * source address.
  */
-export function buildBridge(
-  lab: Lab,
-  settings: LabSettings["bridge"],
-  shared: SharedResources,
-): LabOutputs {
+export function buildBridge(lab: Lab, settings: LabSettings["bridge"]): LabOutputs {
   const box = (base: string, on: Network) =>
     lab.container(base, { image: "box", hostname: base, network: on });
   const test5 = box("test5", BUILT_IN_NETWORKS.bridge);
@@ -61,7 +54,8 @@ export function buildBridge(
   const userDefined = lab.network("bridge", "bridge-net", settings);
   const peer5 = box("peer5", userDefined);
   const peer6 = box("peer6", userDefined);
-  const outside = outsideHost(lab, settings.outside, shared);
+  const { keeper } = lab.outsideHost("outside", OUTSIDE_INTERFACE, settings.outside, OPEN);
+  const outside = { address: hostAddress(settings.outside, 2), of: keeper };
 
   const host = hostAddress(settings.outside, 1);
   return {
@@ -98,29 +92,6 @@ export function buildBridge(
       ...[test5, peer5].flatMap((container) => outsideChecks(container, host, outside)),
     ],
   };
-}
-
-/**
- * Creates the simulated outside host: a web server in a network namespace that a veth pair connects
- * to the lab's host.
- */
-function outsideHost(lab: Lab, subnet: string, { identity }: SharedResources): Outside {
-  const containerName = lab.named("outside");
-  const cable = { interface: interfaceName(identity, OUTSIDE_INTERFACE), subnet };
-  new OutsideHost(
-    "outside",
-    {
-      ...cable,
-      containerName,
-      image: lab.site.image("box"),
-      port: OPEN,
-      owner: ownerOf(identity),
-      labels: lab.labels,
-    },
-    lab.onEngine(),
-  );
-  lab.record(...outsideHostParts(containerName, "box", cable, OPEN, lab.site.on));
-  return { address: hostAddress(subnet, 2), of: containerName };
 }
 
 const pingAndTcpChecks = (to: Outside): LabCheck[] => [

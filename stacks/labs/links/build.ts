@@ -1,4 +1,3 @@
-import type * as pulumi from "@pulumi/pulumi";
 import { LinkedContainer } from "../../../components/index.ts";
 import { doesNotResolveCheck, ping, resolvesCheck, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
@@ -37,7 +36,7 @@ export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs
     hostname: "test7",
     network: BUILT_IN_NETWORKS.bridge,
   });
-  const test8 = createLinkedContainer(lab, lab.site.image("box"), "test8", test7, "test7");
+  const test8 = createLinkedContainer(lab, "test8", test7, "test7");
 
   const network = lab.network("links", "links-net", settings);
   const peer7 = lab.container("peer7", { ...listening, hostname: "peer7", network });
@@ -53,19 +52,19 @@ export function buildLinks(lab: Lab, settings: LabSettings["links"]): LabOutputs
  */
 function createLinkedContainer(
   lab: Lab,
-  image: pulumi.Input<string>,
   hostname: string,
   to: CreatedContainer,
   alias: string,
 ): string {
   const containerName = lab.named(hostname);
+  const image = lab.site.image("box");
   const target = to.container.containerId;
   new LinkedContainer(
     hostname,
     { host: lab.site.host, containerName, hostname, image, target, alias, labels: lab.labels },
     { parent: lab },
   );
-  lab.record(...linkedContainerParts(containerName, "box", to.name, alias, lab.site.on));
+  lab.record(...linkedContainerParts(containerName, to.name, alias, lab.site.on));
   return containerName;
 }
 

@@ -1,5 +1,5 @@
-import { MacvlanNetwork, OutsideHost } from "../../../components/index.ts";
-import { interfaceName, ownerOf, parseCidr } from "../../../components/internal/index.ts";
+import { MacvlanNetwork } from "../../../components/index.ts";
+import { parseCidr } from "../../../components/internal/index.ts";
 import {
   driver,
   httpBodyCheck,
@@ -11,8 +11,6 @@ import {
 } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
 import type { CreatedContainer, Lab } from "../../environment/lab.ts";
-import type { SharedResources } from "../../environment/shared.ts";
-import { outsideHostParts } from "../../topology/ofComponents.ts";
 import { parentNetworkPart } from "../../topology/parts.ts";
 import type { LabSettings } from "../index.ts";
 import { MACVLAN_PARENT_INTERFACE } from "./description.ts";
@@ -46,9 +44,9 @@ interface OnLan extends Pick<CreatedContainer, "base" | "name"> {
 export function buildMacvlan(
   lab: Lab,
   { subnet, ipRange, addresses }: LabSettings["macvlan"],
-  shared: SharedResources,
 ): LabOutputs {
-  const { parent, output, machine } = createLan(lab, subnet, shared);
+  const outside = lab.outsideHost("lan", MACVLAN_PARENT_INTERFACE, subnet, PORT);
+  const { hostEnd: parent, output, keeper: machine } = outside;
   const lan = { address: addresses.machine, of: machine };
   const name = lab.named("macvlan-net");
   const block = { subnet, gateway: lan.address };
@@ -96,30 +94,6 @@ export function buildMacvlan(
       ),
     ],
   };
-}
-
-/**
- * Creates the simulated LAN. Returns the name of the veth pair's host-side interface, as a string
- * (`parent`) and as a Pulumi output (`output`), and the name of the container that keeps the
- * machine at the other end alive (`machine`).
- */
-function createLan(lab: Lab, subnet: string, { identity }: SharedResources) {
-  const machine = lab.named("lan");
-  const cable = { interface: interfaceName(identity, MACVLAN_PARENT_INTERFACE), subnet };
-  const { interface: output } = new OutsideHost(
-    "lan",
-    {
-      ...cable,
-      containerName: machine,
-      image: lab.site.image("box"),
-      port: PORT,
-      owner: ownerOf(identity),
-      labels: lab.labels,
-    },
-    lab.onEngine(),
-  );
-  lab.record(...outsideHostParts(machine, "box", cable, PORT, lab.site.on));
-  return { machine, parent: cable.interface, output };
 }
 
 const interfaceChecks = (
