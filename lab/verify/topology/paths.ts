@@ -23,11 +23,6 @@ export interface BlockedPath {
    * follows a default route or stays on a network with the same subnet.
    */
   readonly astray: boolean;
-  /**
-   * The node ids of the source and destination networks. Set only if Docker's isolation rules
-   * between bridges (the DOCKER-ISOLATION chains) block the packet.
-   */
-  readonly apart?: readonly [from: string, to: string];
 }
 
 export type Path = OpenPath | BlockedPath;
@@ -159,8 +154,7 @@ function obstacleAt(
   const bridge = way?.bridge;
   if (entry && bridge && entry !== bridge && entry.in === bridge.in) {
     const chains = `the DOCKER-ISOLATION chains of ${stack.name}`;
-    const blocked = `${chains} drop packets from ${bridgeOf(entry)} to ${bridgeOf(bridge)}`;
-    return { ...dropped(blocked), apart: [entry.id, bridge.id] };
+    return dropped(`${chains} drop packets from ${bridgeOf(entry)} to ${bridgeOf(bridge)}`);
   }
   if (way?.stack === target.id) return undefined;
   const parent = parentBetween(stack, goals) ?? parentBetween(target, ways);
