@@ -76,7 +76,7 @@ export function apiReport({ names }: PublicApi): string {
   return `${texts.join("\n\n")}\n`;
 }
 
-const resolveAlias = (symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol =>
+export const resolveAlias = (symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol =>
   symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
 /**

@@ -1,5 +1,5 @@
 import ts from "typescript";
-import { commentText, isPrivate, memberOf } from "./api.ts";
+import { commentText, isPrivate, memberOf, resolveAlias } from "./api.ts";
 
 /** The JSON description of one property in a Pulumi package schema. */
 export type Property = Readonly<Record<string, unknown>>;
@@ -210,10 +210,7 @@ export class SchemaTypes {
 
   private commentOf(node: ts.TypeReferenceNode): string {
     const symbol = this.checker.getSymbolAtLocation(node.typeName);
-    const target =
-      symbol && symbol.flags & ts.SymbolFlags.Alias
-        ? this.checker.getAliasedSymbol(symbol)
-        : symbol;
+    const target = symbol && resolveAlias(symbol, this.checker);
     const [comment] = (target?.declarations ?? [])
       .flatMap(ts.getJSDocCommentsAndTags)
       .filter(ts.isJSDoc);

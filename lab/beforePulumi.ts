@@ -11,7 +11,7 @@ import { environments, isOtherProject } from "./operate/state/environments.ts";
 import { refuseMoved } from "./operate/state/logins.ts";
 import { refuseDamaged } from "./operate/state/lost.ts";
 import { createPulumiStack, forgetGoneEngines, hasStack } from "./operate/state/pulumi.ts";
-import { DESTROY, parsePulumiArguments, words } from "./operate/state/pulumiArguments.ts";
+import { DESTROY, parsePulumiArguments, UPDATE, words } from "./operate/state/pulumiArguments.ts";
 import { adoptLogins } from "./operate/state/recordedLogins.ts";
 import { refuseBrokenSettings } from "./operate/state/settingsFile.ts";
 import { hostsIn, isCreatedByProvider, recordedResources } from "./operate/state/stackExport.ts";
@@ -33,7 +33,6 @@ const CHANGE_STATE = words(
 const USE_ENGINE = words("up update destroy down dn refresh import watch");
 const SET = words("set set-all");
 const PREVIEW = words("preview pre");
-const UPDATE = words("up update watch");
 /**
  * Pulumi commands that connect to each host at the address recorded in the state, not at the
  * address in the settings.

@@ -86,7 +86,7 @@ export const expectedMachines = (
     return { host, ...(found ?? { name, owner, state: "gone", what: "not found on this host" }) };
   });
 
-/** Returns the state of an environment's VMs. The list is empty if the VMs cannot be inspected. */
+/** Returns the state of an environment's VMs. Without root or an answer, the list is empty. */
 export async function machinesOf(
   session: HostSession,
   owner: string,

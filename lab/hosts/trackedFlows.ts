@@ -1,9 +1,5 @@
+import type { Endpoint } from "../../components/host/index.ts";
 import { type Netns, readIn } from "./netns.ts";
-
-export interface Endpoint {
-  readonly address: string;
-  readonly port: number;
-}
 
 /** An entry of the kernel's connection tracking (conntrack). */
 export interface TrackedFlow {

@@ -59,3 +59,9 @@ export const Target = z.union([
   z.strictObject({ address: z.string(), of: z.string().optional(), on }),
 ]);
 export type Target = z.infer<typeof Target>;
+
+/** An address on a simulated outside host. `of` names the container that keeps its namespace alive. */
+export interface OutsideAddress {
+  readonly address: string;
+  readonly of: string;
+}

@@ -25,7 +25,6 @@ const ACTIONS = ["list", "start", "hint", "check", "solve", "stop"] as const;
 type Action = (typeof ACTIONS)[number];
 
 interface Options extends Partial<Record<Action, string | true>> {
-  readonly random?: true;
   readonly seed?: number;
   readonly lab?: string;
   readonly level?: number;

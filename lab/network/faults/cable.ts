@@ -78,10 +78,8 @@ export async function cableFaults(
     ...misaddressed,
     // Do not check the container's routes if one of its addresses is missing or wrong: the kernel
     // removes the default route along with the address, so the missing route is only a consequence.
-    ...(misaddressed.length > 0
-      ? []
-      : await routeFaults(host, name, netnsExecOfProcess(pid), cables)),
-    ...(await neighbourFaults(host, name, netnsExecOfProcess(pid))),
+    ...(misaddressed.length > 0 ? [] : await routeFaults(host, name, enter, cables)),
+    ...(await neighbourFaults(host, name, enter)),
   ];
 }
 

@@ -1,5 +1,5 @@
 import { failureTolerance } from "../../../components/etcd/index.ts";
-import { hostId, objectName, parseNodeId, poll } from "../../../components/internal/index.ts";
+import { objectName, parseNodeId, poll } from "../../../components/internal/index.ts";
 import {
   managersOf,
   nodesOfAny,
@@ -10,7 +10,7 @@ import {
 import { swarmMembership } from "../../hosts/swarmMembership.ts";
 import { maxHostSlowness } from "../../verify/checks/probe.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
-import type { Outputs } from "../../verify/declared/outputs.ts";
+import { hostNodeOf, type Outputs } from "../../verify/declared/outputs.ts";
 import {
   contextOf,
   type EnvironmentContext,
@@ -100,7 +100,7 @@ export async function findSwarm(
 
 /** Returns the IP address at which the environment's other hosts reach the named host. */
 export const lanAddress = ({ topology }: Outputs, name: string): string =>
-  topology.nodes.find(({ id }) => id === hostId(name))?.facts.address ?? "";
+  hostNodeOf(topology, name)?.facts.address ?? "";
 
 /**
  * Returns the swarm managers that any node reports. The environment's hosts come first, by name and
@@ -156,7 +156,7 @@ const localContainers = ({ here }: EnvironmentContext) =>
 
 /** Returns the name of the container that runs a practice node, or undefined for any other host. */
 function containerOf({ outputs }: EnvironmentContext, name: string): string | undefined {
-  const within = outputs.topology.nodes.find(({ id }) => id === hostId(name))?.in;
+  const within = hostNodeOf(outputs.topology, name)?.in;
   return within === undefined ? undefined : parseNodeId(within).name;
 }
 

@@ -22,7 +22,7 @@ import { backendUrl, organizationFix, otherOrganizations } from "./backend.ts";
 import { endDrill } from "./journal.ts";
 import { labelledObjects, needsNoEngineHere } from "./labelled.ts";
 import { checkoutFix, stateProblem } from "./lost.ts";
-import { DESTROY } from "./pulumiArguments.ts";
+import { DESTROY, UPDATE } from "./pulumiArguments.ts";
 import { isCreatedByProvider, recordedResources, type StackOptions } from "./stackExport.ts";
 
 const SCRIPT = new URL("../../../components/host/identity/identity.sh", import.meta.url);
@@ -159,9 +159,6 @@ export async function requireEngine(environment: string): Promise<void> {
   if (found && isEngineOrStateMismatch(found)) throw errorFromFinding(found);
 }
 
-/** The `pulumi` subcommands that run the program and apply changes. */
-const UPDATES = ["up", "update", "watch"];
-
 /**
  * Runs before a `pulumi` command. Throws if the command would change objects that belong to another
  * engine or another state, or would replace the objects of a renamed stack. Destroying a renamed
@@ -180,7 +177,7 @@ export async function prepareForPulumiCommand(
     (await runOrUndefined("pulumi", selected));
   // If no stack is named or selected, Pulumi prompts for a stack, so there is nothing to check yet.
   if (environment === undefined) return;
-  const updates = UPDATES.includes(command);
+  const updates = UPDATE.has(command);
   const found = await engineProblem(environment, resources, updates ? "check" : "same_engine");
   if (found) throw errorFromFinding(found);
   if (updates || DESTROY.has(command)) await endDrill(environment);

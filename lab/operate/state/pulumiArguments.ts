@@ -62,6 +62,8 @@ export function parsePulumiArguments(args: readonly string[]): PulumiArguments {
   };
 }
 
+/** The `pulumi` subcommands that run the program and apply changes. */
+export const UPDATE = words("up update watch");
 export const DESTROY: ReadonlySet<string> = new Set(["destroy", "down", "dn"]);
 
 export function destroysEverything(args: readonly string[]): boolean {

@@ -40,12 +40,12 @@ export interface Deployment {
 }
 
 /** Returns the `pulumi` arguments that print a stack's state, without decrypting secrets. */
-export const stackExportArguments = (environment: string): string[] => [
-  "stack",
-  "export",
-  "--stack",
-  environment,
-];
+export function stackExportArguments(stack: string | undefined, cwd?: string): string[] {
+  const args = ["stack", "export"];
+  if (stack !== undefined) args.push("--stack", stack);
+  if (cwd !== undefined) args.push("--cwd", cwd);
+  return args;
+}
 
 /**
  * Parses the output of `pulumi stack export`. Returns undefined if the stack has no deployment, and
@@ -80,14 +80,6 @@ export interface StackOptions {
   readonly cwd?: string | undefined;
 }
 
-/** Returns the `--stack` and `--cwd` arguments that point a `pulumi` command at a stack. */
-function stackArguments({ stack, cwd }: StackOptions): string[] {
-  const args: string[] = [];
-  if (stack !== undefined) args.push("--stack", stack);
-  if (cwd !== undefined) args.push("--cwd", cwd);
-  return args;
-}
-
 /**
  * Matches Pulumi's error for a stack that does not exist, or for a command that names no stack
  * while no stack is selected.
@@ -103,12 +95,8 @@ export async function recordedResources({
 }: StackOptions): Promise<readonly StoredResource[]> {
   const inFile = cwd === undefined && stack !== undefined ? fileResources(stack) : undefined;
   if (inFile) return inFile;
-  const text = await run("pulumi", [
-    "stack",
-    "export",
-    ...stackArguments({ stack, cwd }),
-    "--non-interactive",
-  ]).catch((error) => {
+  const args = [...stackExportArguments(stack, cwd), "--non-interactive"];
+  const text = await run("pulumi", args).catch((error) => {
     const reason = errorTail(error, 3);
     if (NO_STACK.test(reason)) return "{}";
     if (stack !== undefined) refuseDamaged(stack);

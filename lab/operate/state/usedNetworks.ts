@@ -1,8 +1,8 @@
-import { hostId, operands, runOn, sh } from "../../../components/internal/index.ts";
+import { operands, runOn, sh } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import type { Outputs } from "../../verify/declared/outputs.ts";
+import { isPracticeNode, type Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { undeclaredAttachmentsOn } from "../../verify/findings/undeclared.ts";
 import { readOutputs } from "./outputs.ts";
@@ -21,8 +21,9 @@ export async function refuseUsedNetworks(environment: string): Promise<void> {
     throw error;
   });
   if (!outputs) return;
+  // A destroy deletes a practice node with everything inside, so no container there can block it.
   const hosts = contextOf(environment, outputs).hosts.filter(
-    (host) => !isPracticeNode(outputs, host),
+    ({ on }) => !isPracticeNode(outputs.topology, on),
   );
   const found = await Promise.all(
     hosts.map((host) => ignoreProbeError(foreignContainers(environment, outputs, host))),
@@ -36,15 +37,6 @@ export async function refuseUsedNetworks(environment: string): Promise<void> {
       ...lines,
     ].join("\n"),
   );
-}
-
-/**
- * True if the host is a practice node. A destroy deletes a practice node with everything inside, so
- * a foreign container on the node cannot block the destroy.
- */
-function isPracticeNode({ topology }: Outputs, { on }: ObservedHost): boolean {
-  const node = topology.nodes.find(({ id }) => id === hostId(on));
-  return node?.in !== undefined || node?.facts.machine !== undefined;
 }
 
 async function foreignContainers(

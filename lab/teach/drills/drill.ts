@@ -2,13 +2,13 @@ import {
   distinctFindings,
   errorTail,
   type Finding,
-  hostId,
   readScript,
 } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { beginJournal, refuseRunning, runLocked, undoDrill } from "../../operate/state/journal.ts";
 import { selectChecks } from "../../verify/checks/select.ts";
 import { type CheckResult, verify } from "../../verify/checks/verify.ts";
+import { isPracticeNode } from "../../verify/declared/outputs.ts";
 import { type EnvironmentContext, environmentHost } from "../../verify/findings/context.ts";
 import { causesOf } from "../../verify/findings/failedCheck.ts";
 import type { FaultScripts } from "./breaks.ts";
@@ -45,7 +45,8 @@ export async function injectDrillFault(
   const { name, lab, symptom, shows } = drill;
   refuseRunning(environment);
   const { on, apply, undo } = await faultScriptsOf(context, drill);
-  if (isUsersHost(context, on) && !onOwnHosts)
+  const isUsersHost = on !== undefined && !isPracticeNode(context.outputs.topology, on);
+  if (isUsersHost && !onOwnHosts)
     throw new LabError(`this drill changes your host ${on}; allow that with --yes-on-my-hosts`);
   if ((await runAndListFailedChecks(context, lab)).length > 0)
     throw new LabError(`the lab ${lab} is already broken; run npx lab recover ${environment}`);
@@ -65,11 +66,6 @@ export async function injectDrillFault(
     await undoDrill(environment);
     throw new LabError(`the drill ${name} did not start: ${errorTail(error, 1)}`);
   }
-}
-
-function isUsersHost({ outputs }: EnvironmentContext, on: string | undefined): boolean {
-  const node = outputs.topology.nodes.find(({ id }) => id === hostId(on));
-  return on !== undefined && node?.in === undefined && node?.facts.machine === undefined;
 }
 
 /**

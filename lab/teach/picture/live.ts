@@ -182,7 +182,7 @@ async function observedLink(
   // every other kind of link that gets this far starts at the container.
   const containerHost = isPort ? far : host;
   const containerName = isPort ? to.node.name : from.node.name;
-  const container = (await observe(containerHost.session).containers()).get(containerName);
+  const container = (await containerHost.session.containers()).get(containerName);
   if (!container) return MISSING;
   const { running, published, addresses } = container;
   if (isPort)

@@ -1,8 +1,9 @@
 import * as z from "zod";
+import { hostId } from "../../../components/internal/index.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
 import { HostAccess } from "../../../stacks/settings/access.ts";
 import { WORKSTATION_NODE } from "../../../stacks/topology/parts.ts";
-import { Topology } from "../../../stacks/topology/topology.ts";
+import { Topology, type TopologyNode } from "../../../stacks/topology/topology.ts";
 
 /**
  * The stack outputs of an environment's last `pulumi up`, which declare the environment's URLs,
@@ -33,3 +34,12 @@ export const usesOnlyRemoteHosts = ({
   topology,
 }: Pick<Outputs, "hosts" | "topology">): boolean =>
   Object.keys(hosts).length > 0 && !topology.nodes.some((node) => node.in === WORKSTATION_NODE.id);
+
+export const hostNodeOf = ({ nodes }: Topology, on: string | undefined): TopologyNode | undefined =>
+  nodes.find(({ id }) => id === hostId(on));
+
+/** True for a container or a VM that stands in for a host. */
+export function isPracticeNode(topology: Topology, on: string | undefined): boolean {
+  const node = hostNodeOf(topology, on);
+  return node?.in !== undefined || node?.facts.machine !== undefined;
+}

@@ -2,6 +2,7 @@ import { hostId } from "../../../components/internal/index.ts";
 import type { Topology } from "../../../stacks/topology/topology.ts";
 import type { Inventory, NamespaceBehind } from "../../network/inventory.ts";
 import { type NamespaceGraph, namespaceGraphOf } from "../../network/trace/namespaceGraph.ts";
+import { hostNodeOf } from "../declared/outputs.ts";
 import { type EnvironmentContext, environmentHost } from "./context.ts";
 import { namespaceFaults } from "./namespace.ts";
 import { networkFaults } from "./network.ts";
@@ -24,16 +25,14 @@ export const environmentNamespaceGraph = (context: EnvironmentContext): Namespac
 
 function makeInventory(context: EnvironmentContext): Inventory {
   const { here, hosts, slowness, sshTo, outputs } = context;
-  const hostNode = (on: string | undefined) =>
-    outputs.topology.nodes.find(({ id }) => id === hostId(on));
   return {
     here,
     hosts,
     slowness,
     sshTo,
     declarations: {
-      addressOf: (on) => hostNode(on)?.facts.address,
-      containerOf: (on) => hostNode(on)?.in,
+      addressOf: (on) => hostNodeOf(outputs.topology, on)?.facts.address,
+      containerOf: (on) => hostNodeOf(outputs.topology, on)?.in,
       namespacesBehind: (on) => namespacesBehind(outputs.topology, on),
       faultsOf: (kind, { on }, name) => {
         const faultsOf = kind === "network" ? networkFaults : namespaceFaults;

@@ -2,7 +2,6 @@ import { HOST_PORTS, isClusterLab, peerFaults } from "../../../components/host/i
 import {
   distinctFindings,
   type Finding,
-  hostId,
   problem,
   runOn,
   sh,
@@ -13,6 +12,7 @@ import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../hosts/observe.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
+import { hostNodeOf } from "../declared/outputs.ts";
 import type { EnvironmentContext } from "./context.ts";
 import { findingsOrSkipped } from "./unseen.ts";
 
@@ -52,10 +52,9 @@ export async function hostPortFaults(
   lab: string,
 ): Promise<Finding[]> {
   if (!isClusterLab(lab)) return [];
-  const addressOf = (on: string | undefined) =>
-    outputs.topology.nodes.find(({ id }) => id === hostId(on))?.facts.address;
   const members = hosts.flatMap((host) => {
-    const own = host.on === undefined ? undefined : addressOf(host.on);
+    const own =
+      host.on === undefined ? undefined : hostNodeOf(outputs.topology, host.on)?.facts.address;
     return own === undefined ? [] : { host, own };
   });
   const faultsOn = async ({ session, name, on }: ObservedHost, own: string): Promise<Finding[]> => {

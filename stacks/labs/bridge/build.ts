@@ -1,4 +1,5 @@
 import { hostAddress } from "../../../components/internal/index.ts";
+import type { OutsideAddress } from "../../checks/fields.ts";
 import {
   attached,
   doesNotResolveCheck,
@@ -20,15 +21,6 @@ import {
 } from "../../environment/lab.ts";
 import type { LabSettings } from "../index.ts";
 import { OUTSIDE_INTERFACE } from "./description.ts";
-
-/**
- * The outside host, a network namespace that simulates an external machine. `address` is the
- * machine's IP address, and `of` names the container that keeps the namespace alive.
- */
-interface Outside {
-  readonly address: string;
-  readonly of: string;
-}
 
 /** The port on which the web server of the simulated external machine listens. */
 const OPEN = 8080;
@@ -94,7 +86,7 @@ export function buildBridge(lab: Lab, settings: LabSettings["bridge"]): LabOutpu
   };
 }
 
-const pingAndTcpChecks = (to: Outside): LabCheck[] => [
+const pingAndTcpChecks = (to: OutsideAddress): LabCheck[] => [
   ping("2.2-reach", "the outside host is reachable, as ping shows", "host", to),
   tcp(
     "2.2-service",
@@ -161,7 +153,7 @@ const nameChecks = (test5: string, test6: string, peer5: string, peer6: string):
   ),
 ];
 
-function outsideChecks({ base, name }: Named, host: string, to: Outside): LabCheck[] {
+function outsideChecks({ base, name }: Named, host: string, to: OutsideAddress): LabCheck[] {
   const title = `the outside host sees ${name} as the host's address ${host}`;
   return [
     ping(`4.3-ping-${base}`, `${name} reaches the outside host, ${to.address}`, name, to),

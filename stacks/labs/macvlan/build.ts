@@ -1,5 +1,6 @@
 import { MacvlanNetwork } from "../../../components/index.ts";
 import { parseCidr } from "../../../components/internal/index.ts";
+import type { OutsideAddress } from "../../checks/fields.ts";
 import {
   driver,
   httpBodyCheck,
@@ -20,15 +21,6 @@ import { MACVLAN_PARENT_INTERFACE } from "./description.ts";
  * address.
  */
 const PORT = 8080;
-
-/**
- * An address on the simulated LAN. `of` names the container that keeps the LAN's network namespace
- * alive.
- */
-interface LanAddress {
-  readonly address: string;
-  readonly of: string;
-}
 
 /** A container on the macvlan network, with the container's address on the simulated LAN. */
 interface OnLan extends Pick<CreatedContainer, "base" | "name"> {
@@ -126,7 +118,7 @@ function reachChecks({ base, name }: OnLan, to: OnLan): LabCheck[] {
   ];
 }
 
-function lanChecks({ base, name, address }: OnLan, to: LanAddress): LabCheck[] {
+function lanChecks({ base, name, address }: OnLan, to: OutsideAddress): LabCheck[] {
   const title = `that machine sees ${name} with its own address ${address}: there is no NAT`;
   return [
     ping(`10.3-ping-${base}`, `${name} reaches the machine on the LAN, ${to.address}`, name, to),
@@ -141,7 +133,7 @@ function lanChecks({ base, name, address }: OnLan, to: LanAddress): LabCheck[] {
   ];
 }
 
-function hostIsolationChecks({ base, name }: OnLan, host: LanAddress): LabCheck[] {
+function hostIsolationChecks({ base, name }: OnLan, host: OutsideAddress): LabCheck[] {
   const title = `the host does not reach ${name}: a parent cannot talk to its own macvlan interfaces`;
   return [
     noPingReplyCheck(`10.4-apart-${base}`, title, "host", name),

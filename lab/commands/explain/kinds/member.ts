@@ -3,7 +3,12 @@ import { hostCertificates, judgeCertificates } from "../../../hosts/etcd/certifi
 import { etcdHealthy, etcdMembers, etcdSelf, etcdVersion, storeKeys } from "../../../hosts/etcd.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { type EnvironmentContext, environmentHost } from "../../../verify/findings/context.ts";
-import { describeQuorumCounts, memberFaults, membersOf } from "../../../verify/findings/host.ts";
+import {
+  describeQuorumCounts,
+  type Member,
+  memberFaults,
+  membersOf,
+} from "../../../verify/findings/host.ts";
 import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
 import { type Explanation, explanation, faultRows } from "../format.ts";
@@ -11,16 +16,15 @@ import { type Explanation, explanation, faultRows } from "../format.ts";
 export const findMember: Finder = async (context, _, name) => {
   const own = membersOf(context).find((each) => each.name === name);
   return (
-    own && { name, id: nodeId("member", name, own.on), explain: () => explainMember(context, name) }
+    own && { name, id: nodeId("member", name, own.on), explain: () => explainMember(context, own) }
   );
 };
 
 /** Describes an etcd member, and whether its cluster has a quorum. */
-async function explainMember(context: EnvironmentContext, name: string): Promise<Explanation> {
+async function explainMember(context: EnvironmentContext, own: Member): Promise<Explanation> {
+  const { name, session } = own;
   const members = membersOf(context);
-  const own = members.find((each) => each.name === name);
-  const host = environmentHost(context, own?.on);
-  const { session } = host;
+  const host = environmentHost(context, own.on);
   const [self, version, healthy, known, keys, certificates, answers] = await Promise.all([
     etcdSelf(session),
     etcdVersion(session),
@@ -38,8 +42,8 @@ async function explainMember(context: EnvironmentContext, name: string): Promise
     `${name} is a member of an etcd cluster, on ${host.name}`,
     labelled([
       ["role", self ? `${self.role}, etcd ${version}` : "unknown: the member does not answer"],
-      ["clients", `${own?.client}, the engines' cluster store`],
-      ["peers", `${own?.peer}, for the other members`],
+      ["clients", `${own.client}, the engines' cluster store`],
+      ["peers", `${own.peer}, for the other members`],
       [
         "knows",
         known?.map((each) => `${each.name} (${each.clientURLs.join(", ")})`).join(", ") ??

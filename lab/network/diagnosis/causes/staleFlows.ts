@@ -1,10 +1,11 @@
+import type { Endpoint } from "../../../../components/host/index.ts";
 import { type Finding, problem, sh } from "../../../../components/internal/index.ts";
 import { publishedPorts } from "../../../hosts/containers.ts";
 import { socketsIn } from "../../../hosts/listeners.ts";
 import { commandIn, type Netns } from "../../../hosts/netns.ts";
 import { hasAddress } from "../../../hosts/observe.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
-import { type Endpoint, type TrackedFlow, udpFlowsTo } from "../../../hosts/trackedFlows.ts";
+import { type TrackedFlow, udpFlowsTo } from "../../../hosts/trackedFlows.ts";
 import type { Path } from "../../trace/path.ts";
 
 interface Verdict {
