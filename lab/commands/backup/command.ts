@@ -10,6 +10,7 @@ import {
 } from "../../operate/backup/backupFile.ts";
 import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 
 interface Options {
@@ -66,7 +67,7 @@ async function backup(
   if (json) {
     const { keys, data: _data, snapshot: _snapshot, ...about } = taken;
     const summary = { file: target, bytes, ...about, keys: digestOf(keys), hadQuorum, removed };
-    console.log(JSON.stringify(summary, undefined, 2));
+    console.log(indentedJson(summary));
   }
   if (!hadQuorum)
     report(`to continue from that member: npx lab recover ${environment} --from ${taken.source}`);

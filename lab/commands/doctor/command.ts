@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { runDoctor } from "../../operate/doctor/doctor.ts";
 import { hasProblem, report } from "../terminal/findings.ts";
+import { indentedJson } from "../terminal/json.ts";
 
 export const doctorCommand = (): Command =>
   new Command("doctor")
@@ -20,11 +21,7 @@ export const doctorCommand = (): Command =>
         const findings = await runDoctor(environment);
         console.log(
           json
-            ? JSON.stringify(
-                findings.map(({ isPlaced: _, ...shown }) => shown),
-                null,
-                2,
-              )
+            ? indentedJson(findings.map(({ isPlaced: _, ...shown }) => shown))
             : report(findings, verbose),
         );
         process.exitCode = hasProblem(findings) ? 1 : 0;

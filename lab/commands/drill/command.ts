@@ -18,6 +18,7 @@ import {
   runAndListFailedChecks,
 } from "../../teach/drills/drill.ts";
 import { contextOf, type EnvironmentContext } from "../../verify/findings/context.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { wholeNumber } from "../terminal/numbers.ts";
 import { labelled, table } from "../terminal/table.ts";
 
@@ -69,7 +70,7 @@ export const drillCommand = (): Command =>
 
 async function run(environment: string, options: Options): Promise<void> {
   const print = (data: unknown, text: string) =>
-    console.log(options.json ? JSON.stringify(data, undefined, 2) : text);
+    console.log(options.json ? indentedJson(data) : text);
   const say = (answer: Answer) => print(answer, answerText(answer));
   await requireEngine(environment);
   if (options.stop) return say({ undone: (await undoDrill(environment)) ?? "nothing" });

@@ -1,4 +1,5 @@
 import { distinctFindings, type Finding } from "../../../components/internal/index.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { table } from "../terminal/table.ts";
 
 export interface Explanation {
@@ -49,23 +50,19 @@ export const mergeExplanations = (all: readonly Explanation[]): Explanation => (
 
 /** Formats an explanation as JSON, with the faults, their fixes and the human-readable text. */
 export const explanationJson = ({ text, faults, code, lost, untested }: Explanation): string =>
-  JSON.stringify(
-    {
-      faults: faults.map(({ id, what, caution, fix, connectTo }) => ({
-        id,
-        title: what,
-        caution,
-        fix,
-        connectTo,
-      })),
-      lost,
-      untested,
-      code,
-      text,
-    },
-    undefined,
-    2,
-  );
+  indentedJson({
+    faults: faults.map(({ id, what, caution, fix, connectTo }) => ({
+      id,
+      title: what,
+      caution,
+      fix,
+      connectTo,
+    })),
+    lost,
+    untested,
+    code,
+    text,
+  });
 
 /** Prints an explanation as text or JSON, and sets the exit code of the process. */
 export function print(result: Explanation, isJson = false): void {

@@ -14,6 +14,7 @@ import { drawMermaid } from "../../teach/picture/mermaid.ts";
 import { filterModelToLabs, type Model, offlineModel } from "../../teach/picture/model.ts";
 import { drawSvgWithLegend } from "../../teach/picture/svg.ts";
 import { contextOf } from "../../verify/findings/context.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { playedHops } from "./capture.ts";
 import { failureReason } from "./failureReason.ts";
 
@@ -31,7 +32,7 @@ const FORMATS: Readonly<
   html: { draw: drawPage, endings: [".html", ".htm"] },
   mermaid: { draw: drawMermaid, endings: [".mmd", ".mermaid"] },
   dot: { draw: drawDot, endings: [".dot", ".gv"] },
-  json: { draw: (model) => `${printable(JSON.stringify(model, null, 2))}\n`, endings: [".json"] },
+  json: { draw: (model) => `${printable(indentedJson(model))}\n`, endings: [".json"] },
 };
 const STANDARD_OUTPUT = "-";
 

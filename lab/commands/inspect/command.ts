@@ -3,6 +3,7 @@ import { requireEngine } from "../../operate/state/engineIdentity.ts";
 import { readOutputs } from "../../operate/state/outputs.ts";
 import { inspect, inspectExitCode } from "../../verify/inspect/inspect.ts";
 import { inspectTables } from "../terminal/inspectTables.ts";
+import { indentedJson } from "../terminal/json.ts";
 
 export const inspectCommand = (): Command =>
   new Command("inspect")
@@ -18,6 +19,6 @@ export const inspectCommand = (): Command =>
     .action(async (environment: string, { json }: { readonly json?: true }) => {
       await requireEngine(environment);
       const found = await inspect(environment, await readOutputs(environment));
-      console.log(json ? JSON.stringify(found, null, 2) : inspectTables(found));
+      console.log(json ? indentedJson(found) : inspectTables(found));
       process.exitCode = inspectExitCode(found);
     });

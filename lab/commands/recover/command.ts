@@ -3,6 +3,7 @@ import type { Finding } from "../../../components/internal/index.ts";
 import { planFor, type RepairPlan } from "../../operate/repair/plan.ts";
 import { requireSettings } from "../../operate/state/environments.ts";
 import { askToProceed } from "../terminal/confirm.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { outliveReader } from "../terminal/pipe.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 import { type RecoveryResult, recover } from "./run.ts";
@@ -78,16 +79,12 @@ function planText(environment: string, { steps, first, foreign, checks }: Repair
 }
 
 const planJson = (environment: string, { steps, first, foreign }: RepairPlan): string =>
-  JSON.stringify(
-    {
-      environment,
-      first: first.map(({ id, what, caution, fix }) => ({ id, what, caution, fix })),
-      steps: steps.map(({ id, what, caution, fix }) => ({ id, found: what, caution, does: fix })),
-      foreign: foreign.map(({ id, what, fix }) => ({ id, what, fix })),
-    },
-    null,
-    2,
-  );
+  indentedJson({
+    environment,
+    first: first.map(({ id, what, caution, fix }) => ({ id, what, caution, fix })),
+    steps: steps.map(({ id, what, caution, fix }) => ({ id, found: what, caution, does: fix })),
+    foreign: foreign.map(({ id, what, fix }) => ({ id, what, fix })),
+  });
 
 function outcome(environment: string, { results, foreign }: RecoveryResult): string {
   const failed = results.filter(({ passed }) => !passed);

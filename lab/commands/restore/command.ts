@@ -30,6 +30,7 @@ import { verify } from "../../verify/checks/verify.ts";
 import { hasStore } from "../../verify/declared/outputs.ts";
 import { recover } from "../recover/run.ts";
 import { askToProceed } from "../terminal/confirm.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { outliveReader } from "../terminal/pipe.ts";
 import { resultTable, tally } from "../terminal/results.ts";
 
@@ -154,15 +155,11 @@ const planJson = (
   members: readonly MemberInspection[],
   risks: readonly string[],
 ): string =>
-  JSON.stringify(
-    {
-      environment,
-      file,
-      manifest: backup.manifest,
-      members: members.map(describeMemberState),
-      risks,
-      steps: restoreSteps(members),
-    },
-    undefined,
-    2,
-  );
+  indentedJson({
+    environment,
+    file,
+    manifest: backup.manifest,
+    members: members.map(describeMemberState),
+    risks,
+    steps: restoreSteps(members),
+  });

@@ -1,5 +1,6 @@
 import type { Removal } from "../../operate/orphans/remove.ts";
 import type { Leftover, OrphanSurvey } from "../../operate/orphans/survey.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { table } from "../terminal/table.ts";
 
 const hostName = ({ host }: Leftover): string => host ?? "this host";
@@ -38,31 +39,27 @@ export const surveyJson = (
   { leftovers, alone, warnings, unseen }: OrphanSurvey,
   removals: readonly Removal[],
 ): string =>
-  JSON.stringify(
-    {
-      leftovers: leftovers.map((leftover) => {
-        const { kind, name, id, environment, ours, unneeded, stays } = leftover;
-        const removal = removals.find((each) => each.leftover === leftover);
-        const removalFields = removal && {
-          outcome: removal.outcome,
-          ...(removal.reason && { reason: removal.reason }),
-        };
-        return {
-          kind,
-          name,
-          id,
-          host: hostName(leftover),
-          environment,
-          ours,
-          unneeded,
-          stays,
-          ...removalFields,
-        };
-      }),
-      alone,
-      warnings,
-      unseen,
-    },
-    null,
-    2,
-  );
+  indentedJson({
+    leftovers: leftovers.map((leftover) => {
+      const { kind, name, id, environment, ours, unneeded, stays } = leftover;
+      const removal = removals.find((each) => each.leftover === leftover);
+      const removalFields = removal && {
+        outcome: removal.outcome,
+        ...(removal.reason && { reason: removal.reason }),
+      };
+      return {
+        kind,
+        name,
+        id,
+        host: hostName(leftover),
+        environment,
+        ours,
+        unneeded,
+        stays,
+        ...removalFields,
+      };
+    }),
+    alone,
+    warnings,
+    unseen,
+  });

@@ -1,4 +1,5 @@
 import type { CheckResult } from "../../verify/checks/verify.ts";
+import { indentedJson } from "./json.ts";
 import { table } from "./table.ts";
 
 export const resultTable = (results: readonly CheckResult[]): string =>
@@ -22,7 +23,7 @@ export function labSummary(results: readonly CheckResult[]): string {
 }
 
 export const resultJson = (results: readonly CheckResult[]): string =>
-  JSON.stringify(
+  indentedJson(
     results.map(({ check: { id, row, lab, title }, passed, actual, ms }) => ({
       id,
       row,
@@ -32,8 +33,6 @@ export const resultJson = (results: readonly CheckResult[]): string =>
       actual,
       ms,
     })),
-    null,
-    2,
   );
 
 export const tally = (results: readonly CheckResult[]): string => {

@@ -6,6 +6,7 @@ import { TIMEOUT_SEC } from "../../verify/checks/probe.ts";
 import { selectChecks } from "../../verify/checks/select.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
 import { possibleBypasses } from "../../verify/findings/bypasses.ts";
+import { indentedJson } from "../terminal/json.ts";
 import { resultJunit } from "../terminal/junit.ts";
 import { verifyWithProgress } from "../terminal/progress.ts";
 import { conclusion, resultJson, resultTable } from "../terminal/results.ts";
@@ -96,7 +97,7 @@ async function verifyMatrix(
     );
   }
   const pairs = await reachMatrix(await readOutputs(environment), only);
-  console.log(format === "json" ? JSON.stringify(pairs, undefined, 2) : matrixTable(pairs));
+  console.log(format === "json" ? indentedJson(pairs) : matrixTable(pairs));
   process.exitCode = codeOf(pairs.every(isAsExpected));
 }
 

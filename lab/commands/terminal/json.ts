@@ -1,0 +1,1 @@
+export const indentedJson = (value: unknown): string => JSON.stringify(value, undefined, 2);
