@@ -7,13 +7,14 @@ import { pausedFaults } from "../faults/containerState.ts";
 import { containersAt, hostOfContainer } from "../trace/containers.ts";
 import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
+import { flowOf } from "../trace/path.ts";
 import { trace } from "../trace/trace.ts";
 import { ambiguousName } from "./causes/names.ts";
 import { connectAdvice } from "./causes/targets.ts";
 import { forwardedTraffic } from "./causes/tunnels.ts";
 import { reachIpv6, routedIpv6, withoutIpv6 } from "./ipv6.ts";
 import { type Diagnosis, mergeDiagnoses, reach, type Target } from "./reach.ts";
-import { flowOf, type TargetService } from "./service.ts";
+import type { TargetService } from "./service.ts";
 import { diagnoseWithoutProbes } from "./unsent.ts";
 
 /** The maximum number of addresses to probe per name, counted separately for IPv4 and IPv6. */

@@ -9,7 +9,7 @@ import { containersAt, hostOfContainer } from "../trace/containers.ts";
 import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
 import type { NamedEndpoint } from "../trace/named.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { isLoopback } from "../trace/path.ts";
+import { flowOf, isLoopback } from "../trace/path.ts";
 import { RecordedNamespaceGraph } from "../trace/recordedNamespaceGraph.ts";
 import { proxiedFlow } from "../trace/trace.ts";
 import { diagnosePausedContainers } from "./addresses.ts";
@@ -23,7 +23,7 @@ import {
 import { networkIsolationFaults } from "./causes/networks.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { firstFindingsOf } from "./firstOf.ts";
-import { flowOf, type TargetService } from "./service.ts";
+import type { TargetService } from "./service.ts";
 
 /**
  * Finds causes of a failing connection from the engine's records and /proc alone, without sending

@@ -8,11 +8,11 @@ import { lookUpRoute } from "../../hosts/routeLookup.ts";
 import { stoppedFaults } from "../faults/containerState.ts";
 import { findNamed } from "../trace/named.ts";
 import { type NamespaceGraph, nicNamed } from "../trace/namespaceGraph.ts";
-import { isLoopback } from "../trace/path.ts";
+import { flowOf, isLoopback } from "../trace/path.ts";
 import { traceArrival } from "../trace/trace.ts";
 import { unpublishedListenerFaults } from "./causes/sockets.ts";
 import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
-import { flowOf, type TargetService } from "./service.ts";
+import type { TargetService } from "./service.ts";
 import { diagnoseWithoutProbes } from "./unsent.ts";
 
 /**

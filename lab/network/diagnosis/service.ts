@@ -1,5 +1,3 @@
-import type { Flow } from "../trace/path.ts";
-
 /** The port and protocol that a client wants to reach on its target. */
 export interface TargetService {
   /**
@@ -20,9 +18,3 @@ export interface TargetService {
    */
   readonly answersPing?: boolean | undefined;
 }
-
-export const flowOf = (destination: string, { port, protocol }: TargetService): Flow => ({
-  protocol: port === undefined ? "icmp" : (protocol ?? "tcp"),
-  destination,
-  port,
-});

@@ -13,7 +13,7 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import { requireRunningContainer } from "../../hosts/required.ts";
 import { hostIn } from "../inventory.ts";
 import type { NamespaceGraph } from "./namespaceGraph.ts";
-import type { Flow, Path } from "./path.ts";
+import { flowOf, type Path } from "./path.ts";
 import { proxiedFlow, trace } from "./trace.ts";
 
 /** The sender or receiver at one end of a path: a container, a host or a network namespace. */
@@ -163,12 +163,6 @@ export async function nearestAddress(
   );
 }
 
-export const flowTo = (destination: string, port?: number): Flow => ({
-  protocol: port === undefined ? "icmp" : "tcp",
-  destination,
-  port,
-});
-
 /**
  * True if the path leads somewhere other than the intended namespace `to`. Callers send no probes
  * along such a path.
@@ -197,7 +191,7 @@ export async function traceBetween(
 ): Promise<Path | undefined> {
   const { address, port } = await destinationBetween(graph, from, to);
   if (address === undefined) return undefined;
-  const path = await trace(graph, from.netns, flowTo(address, port));
+  const path = await trace(graph, from.netns, flowOf(address, { port }));
   const proxied = await proxiedFlow(path);
   if (!proxied) return path;
   const rest = await trace(graph, path.at, proxied.flow);

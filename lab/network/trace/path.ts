@@ -15,6 +15,12 @@ export interface Flow {
   readonly isProxied?: boolean | undefined;
 }
 
+export const flowOf = (destination: string, { port, protocol }: Partial<Flow> = {}): Flow => ({
+  protocol: port === undefined ? "icmp" : (protocol ?? "tcp"),
+  destination,
+  port,
+});
+
 export const flowInWords = ({ protocol, port, source, destination }: Flow): string =>
   `${protocol}${port ? `/${port}` : ""} from ${source} to ${destination}`;
 

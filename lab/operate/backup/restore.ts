@@ -3,18 +3,13 @@ import { LabError } from "../../hosts/errors.ts";
 import { keysWithOtherValueOrIndex, readableKey, readKeys } from "../../hosts/etcd/keys.ts";
 import { etcdScript, keysIn } from "../../hosts/etcd/script.ts";
 import { engineKeys } from "../../hosts/etcd.ts";
-import type { HostSession } from "../../hosts/session.ts";
+import type { Member } from "../../verify/findings/host.ts";
 import type { Backup } from "./backupFile.ts";
 import type { MemberInspection } from "./restorePlan.ts";
 
 const SCRIPT = new URL("restore.sh", import.meta.url);
 
-/** An etcd member and its host. */
-export interface RestoreTarget {
-  readonly name: string;
-  readonly peer: string;
-  readonly session: HostSession;
-}
+export type RestoreTarget = Pick<Member, "name" | "peer" | "session">;
 
 /**
  * The number of base64 characters in each uploaded part of an etcd backup. Each part is embedded in

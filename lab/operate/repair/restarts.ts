@@ -1,5 +1,4 @@
-import { type Finding, hostId } from "../../../components/internal/index.ts";
-import type { TopologyNode } from "../../../stacks/topology/topology.ts";
+import type { Finding } from "../../../components/internal/index.ts";
 import {
   engineRestartAdvice,
   engineSettingsByHost,
@@ -12,7 +11,7 @@ import { firewallOf } from "../../hosts/firewall/read.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { step } from "../../recovery/step.ts";
 import { environmentOf } from "../../verify/declared/ours.ts";
-import { type Outputs, usesOnlyRemoteHosts } from "../../verify/declared/outputs.ts";
+import { hostNodeOf, type Outputs, usesOnlyRemoteHosts } from "../../verify/declared/outputs.ts";
 
 /**
  * The time limit for `systemctl restart docker`, which includes stopping the engine's containers.
@@ -42,10 +41,11 @@ export async function restartSteps(
     const gossipProblem = on === undefined ? undefined : gossipProblemsByHost.get(on)?.[0];
     if (lost.length === 0 && gossipProblem === undefined) return [];
     const running = [...(await session.containers()).values()].filter((each) => each.running);
+    // The environment owns everything on a practice node that runs in a container.
     const isOurs =
       on === undefined
         ? running.every((each) => environmentOf(each) === environment)
-        : isPracticeNode(topology.nodes, on);
+        : hostNodeOf(topology, on)?.in !== undefined;
     const { fix, caution } = engineRestartAdvice(settings);
     const id = lost.length > 0 ? "engine-rules" : "engine-gossip";
     const what =
@@ -65,9 +65,3 @@ export async function restartSteps(
   });
   return (await Promise.all(perEngine)).flat();
 }
-
-/**
- * True if the host is a practice node, in which case the environment owns everything on the host.
- */
-const isPracticeNode = (nodes: readonly TopologyNode[], on: string): boolean =>
-  nodes.some(({ id, in: within }) => id === hostId(on) && within !== undefined);

@@ -6,7 +6,6 @@ import type { ExpectedInterfaces } from "../../network/faults/cable.ts";
 
 /** The expected properties of a container, as recorded in the Pulumi state. */
 export interface ExpectedContainer extends ExpectedInterfaces {
-  readonly lab: string | undefined;
   /** The container's networks. The network of eth0 comes first. */
   readonly networks: readonly string[];
   /** The container's published ports, as `ADDRESS:PORT->PORT/tcp`. */
@@ -42,7 +41,6 @@ export function expectedContainerOf(
   const shares = outgoing.find(({ kind }) => kind === "shares");
   const connections = outgoing.filter(({ kind }) => CONNECTIONS.includes(kind));
   return {
-    lab: node.lab,
     networks: shares && nodeOf(shares.to)?.kind === "host" ? ["host"] : networks,
     published: links
       .filter(({ kind, to }) => kind === "publish" && to === id)

@@ -6,8 +6,7 @@ import { observe } from "../../../hosts/observe.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import { EMBEDDED_DNS, readResolvConf } from "../../../hosts/resolver.ts";
 import { mergeDiagnoses } from "../../../network/diagnosis/reach.ts";
-import { flowTo } from "../../../network/trace/ends.ts";
-import type { Path } from "../../../network/trace/path.ts";
+import { flowOf, type Path } from "../../../network/trace/path.ts";
 import { trace } from "../../../network/trace/trace.ts";
 import { containerFaults } from "../../../verify/findings/container.ts";
 import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
@@ -128,7 +127,7 @@ async function outboundPaths(
 ): Promise<Path[]> {
   const graph = environmentNamespaceGraph(context);
   const netns = await graph.ofContainer(host, container);
-  const to = (address: string) => ignoreProbeError(trace(graph, netns, flowTo(address)));
+  const to = (address: string) => ignoreProbeError(trace(graph, netns, flowOf(address)));
   const outward = await to(INTERNET_ADDRESS);
   const attached = (await graph.hostNamespaces(host)).networks.filter(
     ({ name }) => container.addresses[name],
