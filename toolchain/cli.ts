@@ -25,7 +25,6 @@ const OFFICIAL = join(homedir(), ".pulumi", "versions", CLI_VERSION);
 
 export type CliOrigin = "PATH" | "download" | "source";
 
-/** A Pulumi CLI and its Node.js language host. */
 export interface Cli {
   readonly origin: CliOrigin;
   readonly pulumi: string;

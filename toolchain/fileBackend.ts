@@ -3,7 +3,6 @@ import { basename, join, resolve } from "node:path";
 import { CHECKOUT_DATA_FOLDER, PROJECT, PROJECT_NAME } from "./environment.ts";
 import { accountHome } from "./home.ts";
 
-/** The folder of the Pulumi file backend that lives inside this checkout. */
 export const CHECKOUT_BACKEND = join(CHECKOUT_DATA_FOLDER, "state");
 /**
  * The URL of the checkout's Pulumi backend. The encoding must match commands/environment.sh, which
@@ -17,7 +16,6 @@ export const CHECKOUT_URL = `file://${CHECKOUT_BACKEND.replace(/[% #?\\]/g, enco
  */
 export const stacksFolder = (backend: string, project = PROJECT_NAME): string =>
   join(backend, ".pulumi", "stacks", project);
-/** Returns the path of a stack's state file in a Pulumi file backend. */
 export const stateFile = (backend: string, stack: string): string =>
   join(stacksFolder(backend), `${stack}.json`);
 /**

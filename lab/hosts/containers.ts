@@ -38,7 +38,6 @@ export interface ContainerDetails {
   readonly exitCode: number;
   /** True if the container has exited and is waiting for its restart policy to start it again. */
   readonly isRestarting: boolean;
-  /** How many times the restart policy has restarted the container. */
   readonly restarts: number;
   /** When the container was last started, in milliseconds since the epoch. */
   readonly started: number;

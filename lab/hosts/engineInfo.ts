@@ -15,7 +15,6 @@ const Info = z.object({
   SecurityOptions: z.array(z.string()).nullish(),
   FirewallBackend: z.object({ Driver: z.string() }).nullish(),
 });
-/** The fields of `docker info` that this project uses. */
 export type EngineInfo = z.infer<typeof Info>;
 
 const read = (facts: Facts): EngineInfo | undefined =>

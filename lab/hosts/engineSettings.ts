@@ -20,9 +20,6 @@ export const SETTINGS_FACTS: FactScript = {
   call: "settings",
 };
 
-/**
- * The configuration that a Docker engine was started with, and the engine's current network state.
- */
 export interface EngineSettings {
   /** Path of the engine's settings file, usually /etc/docker/daemon.json. */
   readonly file: string;

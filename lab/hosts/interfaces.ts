@@ -163,10 +163,6 @@ export const readInterfaces = (json: string): ReadonlyMap<string, string> =>
     ]),
   );
 
-/**
- * The command that lists a network namespace's interfaces with all the details that
- * `parseInterfaces` reads.
- */
 export const LIST_INTERFACES_COMMAND: readonly string[] = [
   "ip",
   "-j",

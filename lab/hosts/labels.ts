@@ -15,9 +15,5 @@ export const filterByLabels = <T extends Labelled>(
     .filter((object) => hasAllLabels(object, labels))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 
-/**
- * Returns the `--filter` options that limit a docker list command to objects with all of the given
- * labels.
- */
 export const labelFilters = (labels: Labelled["labels"]): string[] =>
   Object.entries(labels).flatMap(([key, value]) => ["--filter", `label=${key}=${value}`]);

@@ -4,7 +4,6 @@ import type { Container } from "./containers.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
 
-/** A listening TCP or UDP socket. */
 export interface Socket {
   /**
    * The socket's local address as `ss` prints it. `*` means all IPv4 and IPv6 addresses, and `[::]`

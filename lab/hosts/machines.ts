@@ -20,7 +20,6 @@ export interface Machine {
   readonly what: string;
 }
 
-/** The script that prints the state of each virtual machine on this host. */
 export const MACHINE_FACTS: FactScript = {
   script: new URL("machines.sh", import.meta.url),
   call: "machines",
@@ -65,7 +64,6 @@ export const machineNames = ({ nodes }: Pick<Topology, "nodes">): ReadonlyMap<st
   return machineByHost;
 };
 
-/** A virtual machine, with the host name by which the environment knows that VM. */
 export interface HostMachine extends Machine {
   readonly host: string;
 }

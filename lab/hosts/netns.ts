@@ -35,7 +35,6 @@ export interface Netns {
   readonly containers: readonly Container[];
 }
 
-/** The network namespaces of a host, and the Docker networks of the host's engine. */
 export interface HostNamespaces {
   readonly root: Netns;
   /**

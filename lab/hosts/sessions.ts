@@ -47,7 +47,6 @@ export interface HostSessionOptions {
   readonly local?: boolean;
 }
 
-/** Creates a session that inspects a host by running commands through `runner`. */
 export function openSession(
   name: string,
   runner: Runner,

@@ -10,7 +10,6 @@ import { type Sharing, sharingOf } from "./sharing.ts";
 export interface Lock {
   /** The lock's path, or its URL in the backend. */
   readonly file: string;
-  /** The time at which the lock was taken. */
   readonly since: Date;
   /** The process that took the lock. Undefined if the lock file cannot be parsed. */
   readonly owner?: { readonly pid: number; readonly user: string; readonly host: string };

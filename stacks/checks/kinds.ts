@@ -9,7 +9,6 @@ const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
     id: z.string(),
     /** The row of docs/reference/tutorial-coverage.md that the check proves, for example `8.3`. */
     row: z.string(),
-    /** The name of the lab that declares the check. */
     lab: z.string(),
     /** The check's title: a sentence, without a full stop, that is true when the check passes. */
     title: z.string(),

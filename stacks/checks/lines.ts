@@ -30,7 +30,6 @@ export function ping(id: string, title: string, from: From, to: To, size: PingSi
   };
 }
 
-/** Returns a check that a ping gets no reply. */
 export function noPingReplyCheck(id: string, title: string, from: From, to: To): LabCheck {
   return { id, title, kind: "ping", from: source(from), to: container(to), expect: "silence" };
 }
@@ -136,7 +135,6 @@ export function interfaceUpCheck(
   };
 }
 
-/** Returns a check that no interface with the given name exists. */
 export function interfaceAbsentCheck(id: string, title: string, at: From, name: string): LabCheck {
   return {
     id,

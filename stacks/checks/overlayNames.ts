@@ -19,7 +19,6 @@ export const overlayObjects = (
   network: [DEMO],
 });
 
-/** The name of a container, and the name of the host that runs the container. */
 export interface ContainerOnHost {
   readonly container: string;
   readonly on: string;

@@ -80,7 +80,6 @@ function keepLostImages(config: Config, shared: SharedResources): void {
   }
 }
 
-/** The outputs of an environment's Pulumi stack. */
 export interface Outputs extends Directions {
   readonly hosts: Record<string, pulumi.Input<HostAccess>>;
   readonly checks: Check[];

@@ -78,7 +78,6 @@ export interface Overlay extends Network {
 export const attachedNames = ({ name, beside }: Network): string[] =>
   beside === undefined ? [name] : [name, beside];
 
-/** The built-in networks of every Docker engine. */
 export const BUILT_IN_NETWORKS = {
   bridge: { name: "bridge", networkName: "bridge" },
   none: { name: "none", networkName: "none" },

@@ -31,7 +31,6 @@ export interface HostImages {
   readonly imageOnAll: (service: ServiceName, hosts: readonly LabHost[]) => pulumi.Output<string>;
 }
 
-/** What every lab of an environment depends on. */
 export interface LabDependencies extends HostImages {
   readonly identity: Identity;
   readonly hostsOfSingleHostLabs: readonly string[];

@@ -154,7 +154,6 @@ function practiceNodes(
   return { hosts, parts: nodes.parts };
 }
 
-/** The settings and resources that all practice nodes of an environment share. */
 interface PracticeNodeContext extends Pick<PracticeNodes, "lab" | "image" | "slowness"> {
   readonly identity: Identity;
   readonly dependencies: LabDependencies;
@@ -172,7 +171,6 @@ interface NodeSetting {
   readonly index: number;
 }
 
-/** Returns a function that creates one practice node. */
 type NodeFactory = (context: PracticeNodeContext) => (node: NodeSetting) => SshHost;
 
 const containerNodeFactory: NodeFactory =

@@ -14,7 +14,6 @@ import { type LabHosts, labHosts } from "./labHosts.ts";
 import { declarePrerequisites } from "./prepare.ts";
 import { localSite, remoteSite } from "./sites.ts";
 
-/** The resources and settings that all labs of an environment share. */
 export interface SharedResources
   extends LabDependencies,
     Pick<
@@ -51,7 +50,6 @@ export interface SharedResources
   readonly parts: () => readonly TopologyPart[];
 }
 
-/** Creates the resources that all labs of an environment share. */
 export function createSharedResources(config: Config): SharedResources {
   const { identity, images, publishAddress, secret = false, continueFrom } = config;
   const engine = usesLocalEngine(config)

@@ -32,7 +32,6 @@ export type LabName = keyof typeof LABS;
 
 export const LAB_NAMES = Object.keys(LABS) as LabName[];
 
-/** The lab names, sorted by tutorial row. */
 export const LABS_BY_ROW = LAB_NAMES.toSorted((a, b) => LABS[a].row - LABS[b].row);
 
 /**

@@ -33,7 +33,6 @@ export const hostsOfSingleHostLabs = (config: Labs): string[] =>
     return hosts === "all" ? [] : (hosts ?? []);
   });
 
-/** Returns the labs that create objects on the given host. */
 export const labsOn = (config: Labs, on: HostName): LabName[] =>
   config.labs.filter((lab) => {
     const hosts = hostsOf(config, lab);

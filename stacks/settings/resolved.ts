@@ -10,7 +10,6 @@ import type { PracticeNodes } from "./practiceNodes.ts";
 /** A stack's settings with every default filled in. */
 export interface Config {
   readonly identity: Identity;
-  /** The names of the labs that the environment builds. */
   readonly labs: readonly LabName[];
   /** The settings of every lab, including labs that the environment does not build. */
   readonly settings: LabSettings;

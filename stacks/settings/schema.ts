@@ -19,14 +19,12 @@ const DEFAULT_LABS: readonly LabName[] = LABS_BY_ROW.filter((name) => {
   return presets.basics !== undefined && needs.root === undefined;
 });
 
-/** The schema of each lab's settings, by lab name. */
 const LAB_SHAPE = Object.fromEntries(
   LAB_NAMES.map((name) => [name, describedLab(name).settings.prefault({})]),
 ) as unknown as {
   readonly [L in LabName]: z.ZodPrefault<(typeof LABS)[L]["settings"]>;
 };
 
-/** The schema of all dockernet settings of a stack. */
 export const Settings = z.strictObject({
   labs: z
     .array(z.enum(LAB_NAMES), expected(`a list of labs such as [${LAB_NAMES[0]}]`))

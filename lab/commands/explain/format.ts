@@ -48,7 +48,6 @@ export const mergeExplanations = (all: readonly Explanation[]): Explanation => (
   code: all.reduce<Explanation["code"]>((worst, { code }) => (code > worst ? code : worst), 0),
 });
 
-/** Formats an explanation as JSON, with the faults, their fixes and the human-readable text. */
 export const explanationJson = ({ text, faults, code, lost, untested }: Explanation): string =>
   indentedJson({
     faults: faults.map(({ id, what, caution, fix, connectTo }) => ({

@@ -18,7 +18,6 @@ import { indentedJson } from "../terminal/json.ts";
 import { playedHops } from "./capture.ts";
 import { failureReason } from "./failureReason.ts";
 
-/** The output formats of `lab graph`, with their file extensions. */
 const FORMATS: Readonly<
   Record<
     string,

@@ -15,7 +15,6 @@ import { foreignObjectFindings } from "../../verify/findings/foreign.ts";
 import { verifyWithProgress } from "../terminal/progress.ts";
 import { carryOut } from "./steps.ts";
 
-/** The pause before failed checks are run again, in milliseconds. */
 const RETRY_PAUSE_MS = 10_000;
 /**
  * How long checks may keep failing before `lab recover` recreates their lab, in milliseconds. A

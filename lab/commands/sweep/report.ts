@@ -27,7 +27,6 @@ export function surveyTables({ leftovers, alone, warnings, unseen }: OrphanSurve
   ].join("\n");
 }
 
-/** Formats the outcome of removing one orphaned resource as a line of text. */
 export const removalLine = ({ leftover, outcome, reason }: Removal): string =>
   `${outcome.padEnd(7)}  ${leftover.kind} ${leftover.name} on ${hostName(leftover)}${reason && `: ${reason}`}`;
 

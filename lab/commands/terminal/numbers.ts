@@ -1,6 +1,5 @@
 import { InvalidArgumentError } from "commander";
 
-/** Returns a parser for a command-line option that takes a whole number from `least` to `most`. */
 export const wholeNumber =
   (least: number, most: number) =>
   (text: string): number => {

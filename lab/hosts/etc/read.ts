@@ -7,9 +7,6 @@ const SCRIPT = new URL("read.sh", import.meta.url);
 const MAX_MIB = 16;
 export const MAX_BYTES = MAX_MIB * 2 ** 20;
 
-/**
- * The files that a Docker engine generates for each container and mounts in the container's /etc.
- */
 export type EtcName = "hosts" | "resolv.conf";
 
 export interface EtcFile {

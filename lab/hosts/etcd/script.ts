@@ -11,7 +11,6 @@ import { askOverSsh } from "../overSsh.ts";
 import type { HostSession } from "../session.ts";
 import { type EtcdKey, readKeys } from "./keys.ts";
 
-/** The timeout of an etcd script on its host, in seconds. */
 const SCRIPT_SEC = 120;
 /**
  * How many seconds a timed-out etcd script gets to exit before it is killed. The caller then waits

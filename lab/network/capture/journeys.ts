@@ -1,7 +1,6 @@
 import type { Packet } from "./decode.ts";
 import type { Frame } from "./pcap.ts";
 
-/** A network interface on which packets are captured. */
 export interface CapturePoint {
   /** The name of the interface's owner, followed by the interface's name: `test5 eth0`. */
   readonly name: string;

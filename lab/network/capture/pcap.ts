@@ -13,7 +13,6 @@ const LITTLE_ENDIAN_MAGIC = Buffer.from("d4c3b2a1", "hex");
 const BIG_ENDIAN_MAGIC = Buffer.from("a1b2c3d4", "hex");
 const FILE_HEAD = 24;
 const FRAME_HEAD = 16;
-/** The maximum number of bytes that tcpdump captures of one frame. */
 const MAX_FRAME = 262_144;
 
 /**

@@ -1,4 +1,3 @@
-/** The port and protocol that a client wants to reach on its target. */
 export interface TargetService {
   /**
    * The port that the client connects to.

@@ -13,7 +13,6 @@ import type { ObservedHost } from "../../hosts/session.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
 import { type AttachedContainer, addressRows, containerRows, type Driver } from "./driver.ts";
 
-/** The details in which the macvlan and ipvlan drivers differ. */
 interface DriverDetails {
   /**
    * The macvlan or ipvlan mode that Docker uses if the network sets none (docs.docker.com, network

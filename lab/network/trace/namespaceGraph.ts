@@ -15,7 +15,6 @@ import { ignoreProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import type { Inventory } from "../inventory.ts";
 
-/** A network interface together with the network namespace that contains it. */
 export interface Nic {
   readonly netns: Netns;
   readonly device: Interface;

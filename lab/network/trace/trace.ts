@@ -25,7 +25,6 @@ export const traceArrival = (graph: NamespaceGraph, nic: Nic, flow: Flow): Promi
     { ...nic, direction: "in", flow, nextHop: flow.destination, entries: [] },
   ]);
 
-/** Traces the path of the reply to a request that was delivered. */
 export function traceReply(graph: NamespaceGraph, request: Path): Promise<Path> {
   const { protocol, source = "", destination } = request.flow;
   return follow(

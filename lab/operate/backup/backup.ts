@@ -26,10 +26,8 @@ const SCRIPT = new URL("backup.sh", import.meta.url);
  */
 const MAX_BYTES = 300 * 2 ** 20;
 
-/** A callback that prints one line of a command's progress. */
 export type ProgressReporter = (line: string) => void;
 
-/** A copy of an etcd cluster's data. */
 interface Copied {
   readonly taken: ClusterData;
   /** True if the copied member had a quorum. Otherwise the copy may lack the latest writes. */

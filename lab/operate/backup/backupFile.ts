@@ -36,7 +36,6 @@ const Sum = z.strictObject({ bytes: z.int(), sha256: z.string().regex(/^[0-9a-f]
 const Manifest = z.strictObject({
   format: z.literal(FORMAT),
   environment: z.string(),
-  /** The time at which the backup was taken. */
   time: z.iso.datetime(),
   /** The version of etcd that the backup was taken from. */
   etcd: z.string(),
@@ -51,7 +50,6 @@ const Manifest = z.strictObject({
 });
 export type Manifest = z.infer<typeof Manifest>;
 
-/** A backup of an etcd cluster, as read from a backup file. */
 export interface Backup {
   readonly manifest: Manifest;
   /** All etcd keys in the backup, except keys that expire. */
@@ -151,7 +149,6 @@ export function readBackup(file: string): Backup {
   return unpackBackup(content, file);
 }
 
-/** Returns the folder with the backups of an environment. */
 export const backupsFolder = (environment: string): string =>
   join(PROJECT, ".dockernet", "backups", environment);
 

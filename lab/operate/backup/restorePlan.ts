@@ -15,7 +15,6 @@ import {
 import { megabytes } from "../../hosts/etcd/room.ts";
 import type { Backup } from "./backupFile.ts";
 
-/** The condition of an etcd member before a restore. */
 export interface MemberInspection {
   readonly name: string;
   readonly peer: string;

@@ -113,7 +113,6 @@ export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName):
   return [...findings.filter(({ level }) => level !== "ok"), unseen];
 }
 
-/** The command that frees the name of an existing object, by kind of object. */
 const FREE_NAME_COMMANDS: Readonly<Record<string, (name: string) => Shell>> = {
   container: (name) => sh`docker rename ${name} ${name}-old, or docker rm --force ${name}`,
   network: (name) => sh`docker network rm ${operands(name)}`,

@@ -42,7 +42,6 @@ export const memberStatesOf = async (
     ),
   );
 
-/** Returns the names of the etcd members that are in the wanted state. */
 export const membersInState = (memberStates: MemberStates, wanted: MemberState): string[] =>
   [...memberStates].filter(([, memberState]) => memberState === wanted).map(([name]) => name);
 

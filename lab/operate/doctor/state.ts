@@ -27,7 +27,6 @@ import { judgePassphrase } from "./passphrase.ts";
 import { judgeWritable } from "./writable.ts";
 
 const TIMEOUT_MS = 15_000;
-/** An environment's Pulumi settings and state, and the findings about them. */
 export interface StackInspection {
   readonly findings: readonly Finding[];
   /** Settings of the stack; undefined if the stack does not exist. */

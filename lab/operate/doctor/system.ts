@@ -12,7 +12,6 @@ import { RESTART_CAUTION } from "../../hosts/engineSettings.ts";
 import { judgeFreeSpace, LAB_REMOVAL_CAUTION } from "./finding.ts";
 import { modulesOf, needEngine, needsOf } from "./needs.ts";
 
-/** The minimum free disk space and memory for the labs' images and containers. */
 const LEAST_DISK_MIB = 1024;
 const LEAST_MEMORY_MIB = 512;
 

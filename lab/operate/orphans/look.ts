@@ -41,7 +41,6 @@ const KEYS = join(PROJECT, ".dockernet", "keys");
 const TIMEOUT_MS = 60_000;
 const OURS = ["--filter", `label=dockernet.project=${PROJECT_NAME}`];
 
-/** The result of searching a host for objects that this project may have created. */
 export interface HostSearch {
   readonly found: readonly SweptObject[];
   /** Messages about the parts of the host that could not be inspected, each with the reason. */

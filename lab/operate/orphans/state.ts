@@ -8,7 +8,6 @@ import { type OwnHosts, ownHosts } from "../state/ownHosts.ts";
 import { parseStackConfig, stackConfigArguments } from "../state/stackConfig.ts";
 import { engineHostOf, hostsIn, parseExport, stackExportArguments } from "../state/stackExport.ts";
 
-/** The objects that are recorded in an environment's Pulumi state. */
 export interface StateObjects {
   /** The ids of the recorded containers and networks, and the names of the recorded volumes. */
   readonly ids: ReadonlySet<string>;
@@ -32,7 +31,6 @@ export interface StateObjects {
   readonly owner?: string | undefined;
 }
 
-/** An empty set of recorded objects, for an environment that has no Pulumi state. */
 export const NO_STATE_OBJECTS: StateObjects = { ids: new Set(), made: [], hosts: {} };
 
 const pulumi = (args: readonly string[], env: NodeJS.ProcessEnv, advice: string) =>

@@ -255,7 +255,6 @@ const lookHere = (here: HostSession): Promise<HostSearch> =>
     );
   });
 
-/** Returns the orphans of one environment. See {@link surveyOrphans}. */
 export const findLeftovers = async (
   environment: string,
   env: NodeJS.ProcessEnv = {},

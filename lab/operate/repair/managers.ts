@@ -20,7 +20,6 @@ import { pulumi, replace } from "../state/pulumi.ts";
 import { readExport, urnsOf } from "../state/stackExport.ts";
 import { type FoundSwarm, lanAddress, type NodeState } from "./swarmNodes.ts";
 
-/** The script that has each function. */
 const SCRIPTS = {
   become_only_manager: new URL("../../../components/swarm/cluster/alone.sh", import.meta.url),
   rejoin_swarm: new URL("../../../components/swarm/cluster/rejoin.sh", import.meta.url),

@@ -50,7 +50,6 @@ export interface RepairPlan {
   /** The problems that the user must fix by hand before `lab recover` can repair anything. */
   readonly first: readonly Finding[];
   readonly foreign: readonly Finding[];
-  /** The number of checks that were run to build the plan. */
   readonly checks: number;
 }
 
@@ -215,7 +214,6 @@ async function stepsForUnrecorded(
   return unrecordedSteps(environment, state.resources, outputs?.topology);
 }
 
-/** Runs the environment's checks, and builds a repair plan from the failures. */
 async function planFromChecks(
   environment: string,
   state: Deployment,

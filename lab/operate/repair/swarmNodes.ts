@@ -37,7 +37,6 @@ export type NodeState =
   | "silent"
   | "removed";
 
-/** The observed condition of an environment's swarm and of each node in the swarm. */
 export interface FoundSwarm {
   /**
    * The names of the swarm's managers. The other nodes join the swarm through the first manager.
@@ -115,7 +114,6 @@ function knownManagers(outputs: Outputs, found: ReadonlyMap<string, FoundNode>):
   ];
 }
 
-/** The result of inspecting the host of one swarm node. */
 export interface FoundNode {
   readonly state: NodeState;
   /** The engine's swarm node id. Undefined if the engine is not in a swarm. */

@@ -47,6 +47,5 @@ const withoutSecretUrls = (raw: Readonly<Record<string, string>>): Record<string
     ]),
   );
 
-/** Builds a finding for invalid settings, whose fix points to the settings guide. */
 export const invalidSettingsFinding = (what: string): Finding =>
   problem("settings", what, "the settings are explained in docs/guides/environments.md");

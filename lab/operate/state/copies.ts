@@ -11,7 +11,6 @@ import {
   stateFile,
 } from "../../../toolchain/fileBackend.ts";
 
-/** Whether a stack's state file in a Pulumi file backend is good, missing or damaged. */
 export type StateFileCondition =
   | { readonly kind: "good" }
   | { readonly kind: "missing" }

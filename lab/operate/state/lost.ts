@@ -24,7 +24,6 @@ export const notUp = (environment: string): LabError =>
     `environment ${environment} is not up, so there is nothing to recover: npm start -- ${environment}`,
   );
 
-/** Throws if the environment's state file in a Pulumi file backend is damaged. */
 export function refuseDamaged(
   environment: string,
   backendUrl = process.env.PULUMI_BACKEND_URL ?? "",

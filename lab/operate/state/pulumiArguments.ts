@@ -1,9 +1,5 @@
 import { parseArgs } from "node:util";
 
-/**
- * The arguments and environment variables of a `pulumi` command that dockernet inspects before
- * running the command.
- */
 export interface PulumiArguments {
   /**
    * The command, its subcommand and their operands. May also include the value of an option that

@@ -17,7 +17,6 @@ import { nodeNamed } from "./objects.ts";
 
 const FUNCTIONS = readScript(new URL("undo.sh", import.meta.url));
 
-/** Returns the drills that belong to the labs that the environment builds. */
 export const drillsOf = ({ outputs }: EnvironmentContext): Drill[] =>
   DRILLS.filter(({ lab }) => outputs.checks.some((check) => check.lab === lab));
 

@@ -81,7 +81,6 @@ interface LinkLook {
    * in which Graphviz places the nodes.
    */
   readonly dot: Readonly<Record<string, string>>;
-  /** The Mermaid arrow syntax that draws the link. */
   readonly mermaid: string;
   /**
    * The text that the diagram writes along every link of this kind.

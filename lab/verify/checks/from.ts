@@ -7,9 +7,6 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import { requireNetwork, requireRunningContainer } from "../../hosts/required.ts";
 import type { CommandOutcome, HostSession, HostSessions } from "../../hosts/session.ts";
 
-/**
- * The result of a check's probe: whether the check passed, and the value that the probe observed.
- */
 export interface ProbeResult {
   readonly passed: boolean;
   readonly actual: string;
@@ -46,9 +43,6 @@ export async function addressOf(sessions: HostSessions, target: Target): Promise
   return address;
 }
 
-/**
- * Selects where a command runs: inside a container, or only in the container's network namespace.
- */
 export type ExecMode = "container" | "network";
 
 /**

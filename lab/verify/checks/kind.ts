@@ -41,7 +41,6 @@ export interface CheckImplementation<C> {
   isSlow?(check: C): boolean;
 }
 
-/** Defines the probe for a kind of check. */
 export const checkKind = <K extends Check["kind"]>(
   kind: K,
   implementation: CheckImplementation<CheckOf<K>>,

@@ -33,7 +33,6 @@ import versions from "./kinds/versions.ts";
 import vxlan from "./kinds/vxlan.ts";
 import { type Participant, participantsNamedIn } from "./participants.ts";
 
-/** The implementation of each kind of check, keyed by the check's `kind` field. */
 export const KINDS = {
   answers,
   attached,

@@ -48,7 +48,6 @@ function probeImage(check: ReachCheck, on: string | undefined): string {
   throw new ProbeError("the probe could not run: the last up has not brought its image");
 }
 
-/** Runs a probe's command on a host, and returns the output. */
 async function runProbe(session: HostSession, command: string[]): Promise<string> {
   const { ok, text } = await session.outcome(command);
   if (ok) return text;

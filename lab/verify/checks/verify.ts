@@ -21,7 +21,6 @@ export interface Environment {
   readonly hosts: Readonly<Record<string, HostAccess>>;
 }
 
-/** Callbacks that `verify` calls when each check starts and ends. */
 export interface Observer {
   readonly begins: (check: Check) => void;
   readonly ends: (result: CheckResult) => void;

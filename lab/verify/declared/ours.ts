@@ -30,7 +30,6 @@ export function environmentOf({ labels, mark }: OwnerMarks): string | undefined 
   return project === PROJECT_NAME && more.length === 0 && STACK.test(stack) ? stack : undefined;
 }
 
-/** Returns the Pulumi project name and stack name of an environment. */
 export const identityOf = (environment: string): Identity => ({
   project: PROJECT_NAME,
   stack: environment,

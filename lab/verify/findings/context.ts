@@ -76,8 +76,5 @@ export const candidateObjectNames = (
   base: string,
 ): string[] => [...new Set([objectName(identityOf(environment), base), base])];
 
-/**
- * Returns the `pulumi up --refresh` command, which restores an environment to its declared state.
- */
 export const upWithRefreshCommand = ({ environment }: EnvironmentContext): Shell =>
   markAsPlaced(sh`npx pulumi up -s ${environment} --refresh`);

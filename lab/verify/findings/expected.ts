@@ -108,7 +108,6 @@ export function expectedVethEnds(
 export const wantedNetworks = ({ networks }: Pick<ExpectedContainer, "networks">): string[] =>
   networks.filter((network) => network !== GWBRIDGE);
 
-/** Returns the networks that a container should be connected to but is not. */
 export const missingNetworks = (
   { addresses }: Pick<Container, "addresses">,
   expected: Pick<ExpectedContainer, "networks">,

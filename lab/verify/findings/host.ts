@@ -249,7 +249,6 @@ export const membersOf = (context: EnvironmentContext) =>
       session: environmentHost(context, hostOf(id)).session,
     }));
 
-/** Returns a sentence that compares the number of responding etcd members with the quorum. */
 export function describeQuorumCounts(size: number, answering: number): string {
   const tolerated = failureTolerance(size);
   const quorum = size - tolerated;

@@ -110,7 +110,6 @@ async function silentFault(context: EnvironmentContext, name: string): Promise<F
   return warning("swarm-silent", `the engine of ${name} does not answer the managers of the swarm`);
 }
 
-/** Reports manual changes to the availability, role or labels of a swarm node. */
 function manualChangeFaults(
   context: EnvironmentContext,
   { name, role, availability, labels }: SwarmNode,

@@ -2,7 +2,6 @@ import { GWBRIDGE } from "../../../components/internal/index.ts";
 import { INTERFACE_LINKS } from "../../../stacks/topology/parts.ts";
 import type { Topology, TopologyLink, TopologyNode } from "../../../stacks/topology/topology.ts";
 
-/** One step on a packet's path, from one topology node to the next. */
 export interface Hop {
   readonly from: string;
   readonly to: string;

@@ -10,7 +10,6 @@ export interface OpenPath {
   readonly hops: readonly Hop[];
 }
 
-/** A path on which packets do not reach their destination. */
 export interface BlockedPath {
   /** The reason why the path is blocked, as a sentence without a full stop. */
   readonly blocked: string;

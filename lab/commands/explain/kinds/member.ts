@@ -20,7 +20,6 @@ export const findMember: Finder = async (context, _, name) => {
   );
 };
 
-/** Describes an etcd member, and whether its cluster has a quorum. */
 async function explainMember(context: EnvironmentContext, own: Member): Promise<Explanation> {
   const { name, session } = own;
   const members = membersOf(context);

@@ -63,7 +63,6 @@ async function aliasOn(network: string, { host, containers: [owner] }: Netns): P
   return isTaken ? [] : ["--alias", service];
 }
 
-/** The target and port that a client tried to connect to. */
 export interface ClientRequest {
   /** The host name or IP address that the client used. */
   readonly target: string;
