@@ -4,7 +4,7 @@ export class LabError extends UserError {}
 
 /** Returns a handler that throws a failed command's last lines again, after `prefix`. */
 export const failWith =
-  (prefix: string) =>
+  (prefix: string, lines = 3) =>
   (error: unknown): never => {
-    throw new LabError(`${prefix}${errorTail(error, 3)}`);
+    throw new LabError(`${prefix}${errorTail(error, lines)}`);
   };

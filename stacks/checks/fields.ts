@@ -5,6 +5,7 @@ import * as z from "zod";
  */
 export const on = z.string().optional();
 export const InContainer = z.strictObject({ container: z.string(), on });
+export type InContainer = z.infer<typeof InContainer>;
 
 /**
  * A container in whose network namespace a probe runs. If the container shares the network

@@ -3,7 +3,7 @@ import { errorTail } from "../../../components/internal/index.ts";
 import { vmName } from "../../../stacks/environment/unlabelled.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { backendFolder } from "../../../toolchain/fileBackend.ts";
-import { LabError } from "../../hosts/errors.ts";
+import { failWith, LabError } from "../../hosts/errors.ts";
 import type { HostSession } from "../../hosts/session.ts";
 import { engineAnswers } from "../../hosts/sessions.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
@@ -249,11 +249,9 @@ async function renamedTo(
 }
 
 const lookHere = (here: HostSession): Promise<HostSearch> =>
-  searchHost(here, undefined).catch((error) => {
-    throw new LabError(
-      `this host could not be inspected, so nothing can be swept: ${errorTail(error, 1)}`,
-    );
-  });
+  searchHost(here, undefined).catch(
+    failWith("this host could not be inspected, so nothing can be swept: ", 1),
+  );
 
 export const findLeftovers = async (
   environment: string,

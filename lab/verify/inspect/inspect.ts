@@ -2,8 +2,6 @@ import type { Outputs } from "../declared/outputs.ts";
 import { contextOf } from "../findings/context.ts";
 import { type InspectedHost, inspectHost } from "./look.ts";
 
-export type { InspectedHost } from "./look.ts";
-
 export function inspect(environment: string, outputs: Outputs): Promise<InspectedHost[]> {
   const { here, hosts } = contextOf(environment, outputs);
   return Promise.all(

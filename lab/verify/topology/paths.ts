@@ -2,8 +2,6 @@ import { driverWithArticle, GWBRIDGE, overlap } from "../../../components/intern
 import type { Topology, TopologyNode } from "../../../stacks/topology/topology.ts";
 import { type Adjacency, adjacencyOf, bridgeOf, type Hop, type Neighbour } from "./adjacency.ts";
 
-export type { Hop } from "./adjacency.ts";
-
 /** A path on which packets reach their destination, and replies return. */
 export interface OpenPath {
   readonly blocked?: undefined;

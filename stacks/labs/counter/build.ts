@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { REDIS, WEB } from "../../../components/container/index.ts";
 import { HitCounter } from "../../../components/index.ts";
+import type { InContainer } from "../../checks/fields.ts";
 import { GREETING, hitCountCheck } from "../../checks/hitCounter.ts";
 import { httpBodyCheck, ping, published, resolvesCheck, tcp } from "../../checks/lines.ts";
 import type { LabCheck, LabOutputs } from "../../checks/schema.ts";
@@ -81,15 +82,7 @@ export function buildCounter(
   };
 }
 
-/**
- * Identifies the redis container. `on` is set only if redis runs on a different host from Flask.
- */
-interface Redis {
-  readonly container: string;
-  readonly on?: string;
-}
-
-const serviceChecks = (redis: Redis, web: string, neighbour: string): LabCheck[] => [
+const serviceChecks = (redis: InContainer, web: string, neighbour: string): LabCheck[] => [
   published("8.1-unpublished", `no host port forwards to ${redis.container}`, redis),
   tcp(
     "8.1-tcp",
@@ -109,7 +102,7 @@ const serviceChecks = (redis: Redis, web: string, neighbour: string): LabCheck[]
   ),
 ];
 
-function linkChecks(redis: Redis, web: string): LabCheck[] {
+function linkChecks(redis: InContainer, web: string): LabCheck[] {
   const envTitle = `${web} gets redis's hostname from REDIS_HOST`;
   const httpTitle = `inside ${web} the application answers on 127.0.0.1:${WEB.port}`;
   return [
