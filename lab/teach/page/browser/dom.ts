@@ -13,8 +13,7 @@ export function h<K extends keyof HTMLElementTagNameMap>(
   ...children: readonly Child[]
 ): HTMLElementTagNameMap[K] {
   const element = document.createElement(tag);
-  fill(element, properties);
-  element.append(...children.filter((child) => child !== undefined));
+  fill(element, properties, children);
   return element;
 }
 
@@ -25,17 +24,17 @@ export function svg<K extends keyof SVGElementTagNameMap>(
   ...children: readonly Child[]
 ): SVGElementTagNameMap[K] {
   const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  fill(element, properties);
-  element.append(...children.filter((child) => child !== undefined));
+  fill(element, properties, children);
   return element;
 }
 
-function fill(element: Element, properties: Properties): void {
+function fill(element: Element, properties: Properties, children: readonly Child[]): void {
   for (const [name, value] of Object.entries(properties)) {
     if (typeof value === "function") element.addEventListener(name, value);
     else if (typeof value === "boolean") element.toggleAttribute(name, value);
     else if (value !== undefined) element.setAttribute(name, String(value));
   }
+  element.append(...children.filter((child) => child !== undefined));
 }
 
 export function byId<T extends HTMLElement>(id: string): T {

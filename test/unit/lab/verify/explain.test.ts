@@ -71,7 +71,6 @@ describe("the expected configuration of an object, according to the topology", (
 
   it("lists a container's networks, interfaces, published ports and links", () => {
     assert.deepEqual(expectedContainerOf(topology, "a", undefined), {
-      lab: "one",
       networks: ["n"],
       published: ["127.0.0.1:80->8080/tcp"],
       interfaces: ["lo", "eth0"],
