@@ -36,7 +36,7 @@ describe("two hosts that the newest release has set up, upgraded to this checkou
         for (const ids of before) assert.match(ids, /^dockerd \d+\n[\s\S]*^\/shop/m);
 
         copyFileSync(await tarballOf(), join(owner.home, "next.tgz"));
-        await owner.runs("npm install ../next.tgz; tar -xzf ../next.tgz -C ..");
+        await owner.runs("npm install ../next.tgz; rm -r ../package; tar -xzf ../next.tgz -C ..");
         // Both packages can have the same version, and an upgrade need not change any resource.
         await owner.runs("diff -r ../package/dist node_modules/dockernet/dist");
         await owner.runs("pulumi up --yes");
