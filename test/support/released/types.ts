@@ -6,7 +6,7 @@ import { scratchFolder } from "../workshop.ts";
 
 /** What docs/reference/api.txt uses without importing. */
 const IMPORTS = `
-import type { types } from "@pulumi/command";
+import type { local, remote, types } from "@pulumi/command";
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
 `;
