@@ -5,6 +5,7 @@ import {
   REMOTE_ENGINE,
   type RemoteEngineRecord,
   remoteEngineRecordOf,
+  remoteEngineRecordsIn,
 } from "../../internal/state/records/vm.ts";
 import { recordedMachineOfEngine } from "../access/identity.ts";
 import { hasReplaced, type Identity } from "../access/serials/identify.ts";
@@ -62,8 +63,7 @@ async function recordedEngine(
 ): Promise<RemoteEngineRecord> {
   const named = await storedAs(REMOTE_ENGINE, name, parent);
   if (named) return remoteEngineRecordOf(named);
-  const engines = (await recordedState()).filter(({ type }) => type === REMOTE_ENGINE);
-  const records = engines.map(remoteEngineRecordOf);
+  const records = remoteEngineRecordsIn(await recordedState());
   return records.find(({ vmSerial }) => serial !== undefined && vmSerial === serial) ?? {};
 }
 

@@ -4,8 +4,7 @@ import { recordedState } from "../../../internal/state/fromSdk.ts";
 import {
   type Issue,
   type LeftToken,
-  REMOTE_ENGINE,
-  remoteEngineRecordOf,
+  remoteEngineRecordsIn,
   SerialRecord,
   TokenRecord,
   VmRecord,
@@ -74,7 +73,7 @@ function serialStepOfRenamed(
 /** True if an earlier update has reached the machine with this serial. */
 export async function isUsed(serial: string): Promise<boolean> {
   const state = await recordedState();
-  const engines = state.filter(({ type }) => type === REMOTE_ENGINE).map(remoteEngineRecordOf);
+  const engines = remoteEngineRecordsIn(state);
   if (engines.some(({ vmSerial }) => vmSerial === serial)) return true;
   return VmRecord.readAll(state).some((vm) => vm.serial === serial);
 }

@@ -64,6 +64,9 @@ export function remoteEngineRecordOf({ outputs }: StoredResource): RemoteEngineR
   return { vmSerial, vmTrigger };
 }
 
+export const remoteEngineRecordsIn = (state: readonly StoredResource[]): RemoteEngineRecord[] =>
+  state.filter(({ type }) => type === REMOTE_ENGINE).map(remoteEngineRecordOf);
+
 /** True if the state shows that the cloud has given a machine's id to a later machine. */
 export function isSuperseded(
   id: string,
