@@ -16,6 +16,7 @@ import { valuesAfter } from "../internal/shell/facts.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import {
+  NodeNetworksRecord,
   SwarmNodeRecord,
   SwarmRoleRecord,
   SwarmRolesRecord,
@@ -24,6 +25,7 @@ import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import { PORTS } from "../internal/util/ports.ts";
 import { checkAddresses, hasPlainAddresses } from "./cluster/checkAddresses.ts";
 import { checkJoin } from "./cluster/checkJoin.ts";
+import { checkPools } from "./cluster/checkPools.ts";
 import { declaredNodes } from "./cluster/declaredNodes.ts";
 import { refuseGuardedHandover } from "./cluster/handover.ts";
 import { leaverIdsOf } from "./cluster/leavers.ts";
@@ -60,8 +62,10 @@ export interface SwarmClusterArgs {
    */
   readonly dataPort?: pulumi.Input<number>;
   /**
-   * IPv4 address pools for networks that set no subnet. Changing the pools replaces the swarm.
-   * @default - the engine's default: 10.0.0.0/8
+   * IPv4 address pools for networks that set no subnet. Changing the pools replaces the swarm. New
+   * pools that overlap a route or an address of a node are refused.
+   * @default - the engine's 10.0.0.0/8; if a node has a network there, an unused /16 such as
+   * 10.61.0.0/16
    */
   readonly pools?: pulumi.Input<pulumi.Input<string>[]>;
   /**
@@ -145,7 +149,6 @@ export class SwarmCluster extends pulumi.ComponentResource {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
     const { nodes, readyTimeoutSec = 60 } = args;
     checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
-    for (const node of nodes) declaredNodes().add(node);
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
     const isGuarded = args.guardPorts !== false;
@@ -184,7 +187,18 @@ export class SwarmCluster extends pulumi.ComponentResource {
       pools: pools.apply((known) => known.pools),
       poolPrefix: pools.apply((known) => known.poolPrefix),
     };
-    const members = gated(declaredMembers, accepted);
+    const identity = SwarmNodeRecord.variables("dataPort", "pools", "poolPrefix");
+    const firstRecord = SwarmNodeRecord.write({ ...shape, ...addressPairOf(first) });
+    const checkedPools = accepted.then(() =>
+      checkPools(this, name, {
+        nodes,
+        first,
+        pools: shape.pools,
+        identity,
+        variables: firstRecord,
+      }),
+    );
+    const members = gated(declaredMembers, checkedPools.then(Boolean));
     // Every node waits for all guards, because the other nodes must admit a node before it joins.
     const guards = (isGuarded ? nodes : []).map(
       (member) =>
@@ -229,7 +243,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
             REATTACH,
             ...variables,
           },
-          identity: SwarmNodeRecord.variables("dataPort", "pools", "poolPrefix"),
+          identity,
           livesOn: [],
           spansHosts: member === first,
           determinedBy: SwarmNodeRecord.variables(
@@ -250,7 +264,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
       // The script variable NODES lists all swarm nodes, so that adding a node reruns the first
       // manager's script, which prints the current join token.
       {
-        ...SwarmNodeRecord.write({ ...shape, ...addressPairOf(first) }),
+        ...firstRecord,
+        ...NodeNetworksRecord.write({ nodeNetworks: pulumi.output(checkedPools) }),
         OTHERS: gated(addressList(otherManagers.filter(isAlive)), rejoined),
         NODES: addressList(nodes),
       },
@@ -328,6 +343,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
       ),
       this.size,
     );
+    declaredNodes().add(nodes, this.clusterId);
     this.registerOutputs({ clusterId: this.clusterId, nodeIds: this.nodeIds, size: this.size });
   }
 }

@@ -8,10 +8,12 @@ import { childOptions, componentOptions } from "../internal/pulumi/childOptions.
 import { gated, gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { ownLabels } from "../internal/pulumi/ownLabels.ts";
+import { NodeNetworksRecord } from "../internal/state/records/swarm.ts";
 import { networkNameProblem } from "../internal/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../internal/util/labelLines.ts";
 import { reservedProblem } from "../internal/util/ranges.ts";
 import { mtuProblem, mtuVariables } from "../overlay/network/mtu.ts";
+import { checkSubnet } from "./network/checkSubnet.ts";
 import { compareEngines } from "./network/encryption.ts";
 
 /** A swarm node whose containers will join the network. */
@@ -34,8 +36,9 @@ export interface SwarmNetworkArgs {
   /** Id of the swarm: {@link SwarmCluster.clusterId}. A new id replaces the network. */
   readonly clusterId: pulumi.Input<string>;
   /**
-   * IPv4 subnet of the network in CIDR notation. The subnet must not overlap a route of the hosts.
-   * @default - the engine chooses a subnet from the swarm's pools
+   * IPv4 subnet of the network in CIDR notation. A new subnet that overlaps a route or an address of
+   * a node is refused.
+   * @default - a subnet from the swarm's pools that is clear of the nodes' networks
    */
   readonly subnet?: pulumi.Input<string>;
   /**
@@ -107,33 +110,33 @@ export class SwarmNetwork extends pulumi.ComponentResource {
     const known = checked(this, { networkName, subnet, mtu, labels }, networkProblem);
     const ENCRYPTED = pulumi.output(args.encrypted ?? false).apply(String);
     const others = (args.users ?? []).map(({ host }) => ({ host, joined: args.clusterId }));
+    const { MTU, OTHER_MTUS } = mtuVariables(
+      name,
+      known.mtu,
+      others,
+      childOptions(opts, { parent: this }),
+    );
+    // The state has these values as a list, so another order would replace every network.
+    const identity = {
+      NAME: known.networkName,
+      SUBNET: known.subnet,
+      ATTACHABLE: pulumi.output(args.attachable ?? true).apply(String),
+      ENCRYPTED,
+      MTU,
+      LABELS: ownLabels(known.labels).apply(labelLines),
+      CLUSTER: args.clusterId,
+      // Pass `internal: false` as an empty string. A network whose Pulumi state has no INTERNAL
+      // variable counts as having an empty value, so that network is not replaced.
+      INTERNAL: pulumi.output(args.internal).apply((internal) => (internal ? "true" : "")),
+    };
+    const nodeNetworks = pulumi.output(checkSubnet(this, name, args, identity));
     const network = new HostScript(
       name,
       {
         host: args.manager,
         script: new URL("network/network.sh", import.meta.url),
-        variables: {
-          NAME: known.networkName,
-          SUBNET: known.subnet,
-          ATTACHABLE: pulumi.output(args.attachable ?? true).apply(String),
-          ENCRYPTED,
-          ...mtuVariables(name, known.mtu, others, childOptions(opts, { parent: this })),
-          LABELS: ownLabels(known.labels).apply(labelLines),
-          CLUSTER: args.clusterId,
-          // Pass `internal: false` as an empty string. A network whose Pulumi state has no INTERNAL
-          // variable counts as having an empty value, so that network is not replaced.
-          INTERNAL: pulumi.output(args.internal).apply((internal) => (internal ? "true" : "")),
-        },
-        identity: [
-          "NAME",
-          "SUBNET",
-          "ATTACHABLE",
-          "ENCRYPTED",
-          "MTU",
-          "LABELS",
-          "CLUSTER",
-          "INTERNAL",
-        ],
+        variables: { ...identity, OTHER_MTUS, ...NodeNetworksRecord.write({ nodeNetworks }) },
+        identity: Object.keys(identity),
         livesOn: ["CLUSTER"],
         spansHosts: true,
         determinedBy: [],

@@ -1,21 +1,41 @@
+# shellcheck source-path=components/swarm/cluster
 # The steps of a swarm's first manager, which creates the swarm and hands out the join token.
 # node.sh includes this file after membership.sh, and describes the variables.
+. ../network/nodeNetworks.sh
 
 # How long to wait for the managers to elect a leader.
 ELECTION_SEC=90
+# Where a swarm finds a /16 if a node has a network in the default pool. The search begins far from
+# 10.0.0.0/16, whose neighbours are often peered networks, and ends with the only private /16 of
+# 172.16.0.0/12 that Docker gives to no bridge.
+SPARE_RANGES="10.61.0.0/16 10.62.0.0/15 10.64.0.0/10 10.0.0.0/8 172.16.0.0/16"
 
 create_swarm() {
-  local pool messages
+  local pools="${POOLS-}" pool messages
   check_others_have_no_swarm
+  if [ -z "$pools" ]; then pools=$(print_spare_pool) || exit; fi
   set -- --advertise-addr "$ADDRESS" --data-path-addr "$DATA_ADDRESS"
   set -- "$@" --data-path-port "${DATA_PORT:?}"
-  for pool in ${POOLS-}; do
+  for pool in $pools; do
     set -- "$@" --default-addr-pool "$pool"
   done
   if [ -n "${POOLS-}" ]; then set -- "$@" --default-addr-pool-mask-length "${POOL_PREFIX:?}"; fi
   # Do not print the output of a successful `docker swarm init`, because it contains a join token.
   messages=$(run_docker swarm init "$@" 2>&1) ||
     refuse "no swarm could be created: ${messages##*"$NEWLINE"}"
+}
+
+# Prints a pool that is clear of the nodes' networks, or nothing if the default pool is clear. The
+# choice cannot wait for the first overlay, because a new swarm gives its network `ingress` a subnet.
+print_spare_pool() {
+  local networks address pool
+  networks=$(list_host_networks) || exit
+  networks="$networks ${NODE_NETWORKS-}"
+  for address in ${NODES-}; do networks="$networks $address/32"; done
+  if is_clear_of "$DEFAULT_POOL" "$networks"; then return 0; fi
+  pool=$(print_clear_subnet 16 "$SPARE_RANGES" "$networks") || exit
+  [ -n "$pool" ] || refuse "the nodes' routes leave no /16 for the swarm's networks; set pools to an unused range"
+  echo "$pool"
 }
 
 check_others_have_no_swarm() {

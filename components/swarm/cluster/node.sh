@@ -22,6 +22,8 @@
 #   POOLS         the address pools for networks that set no subnet; may be empty
 #   POOL_PREFIX   the prefix length of each subnet from POOLS
 #   OTHERS        the addresses of the other managers
+#   NODES         the addresses of all nodes
+#   NODE_NETWORKS the networks that a swarm without POOLS avoids (see nodeNetworks.sh)
 #
 # Variables of all other nodes:
 #   JOIN          the address of the first manager

@@ -77,15 +77,8 @@ check_kept_settings() {
     return
   fi
   settings=$(print_swarm_settings) || refuse "it does not answer"
-  [ "$settings" = "${DATA_PORT:?} [${POOLS:-10.0.0.0/8}] ${POOL_PREFIX:?}" ] ||
+  # Without POOLS, the stack that created the swarm may have chosen any pool.
+  if [ -z "${POOLS-}" ] && [ "${settings%% *}" = "${DATA_PORT:?}" ]; then return 0; fi
+  [ "$settings" = "${DATA_PORT:?} [${POOLS-}] ${POOL_PREFIX:?}" ] ||
     refuse "others still use its swarm, which has another port or other pools ($settings); declare these settings, or destroy the other stacks first"
-}
-
-# Prints the swarm's settings as `DATA_PORT [POOLS] POOL_PREFIX`.
-print_swarm_settings() {
-  local fields='{{.DataPathPort}} {{.DefaultAddrPool}} {{.SubnetSize}}'
-  local settings
-  settings=$(print_docker_info "{{with .Swarm.Cluster}}$fields{{end}}") || return
-  # An engine may report its default pool as an empty list.
-  echo "$settings" | sed 's|\[\]|[10.0.0.0/8]|'
 }

@@ -11,9 +11,12 @@
 #   OTHER_MTUS  the MTUs of the other hosts; may be empty
 #   LABELS      the network's labels, one per line
 #   CLUSTER     the id of the swarm
+#   NODE_NETWORKS  the networks that an overlay without SUBNET avoids (see nodeNetworks.sh)
 . ../../host/library/prelude.sh
 . ../../overlay/network/named.sh
 . ./encryption.sh
+. ./nodeNetworks.sh
+. ../cluster/info.sh
 . ../cluster/manager.sh
 
 SUBJECT="swarm network ${NAME:?}"
@@ -32,8 +35,10 @@ up() {
   network_id=$(print_network_id) || exit
   if [ -n "$network_id" ]; then
     echo "$network_id"
+  elif [ -n "${SUBNET-}" ]; then
+    create_swarm_network --subnet "$SUBNET"
   else
-    create_swarm_network
+    create_network_clear_of_nodes
   fi
 }
 
@@ -71,9 +76,52 @@ is_our_network() {
   [ "$summary" = "overlay swarm" ] && has_our_labels
 }
 
+# Leaves the choice of the subnet to the engine, unless a pool overlaps a network of a node.
+create_network_clear_of_nodes() {
+  local settings pools networks addresses overlays subnet
+  settings=$(print_swarm_settings) || refuse "the Docker engine does not tell the swarm's pools"
+  pools=${settings#*\[}
+  pools=${pools%\]*}
+  networks=$(list_host_networks) || exit
+  addresses=$(list_node_addresses) || exit
+  networks="$networks $addresses ${NODE_NETWORKS-}"
+  if is_clear_of "$pools" "$networks"; then
+    create_swarm_network
+    return
+  fi
+  lock_choice_of_subnet
+  overlays=$(list_overlay_subnets) || exit
+  subnet=$(print_clear_subnet "${settings##* }" "$pools" "$networks $overlays") || exit
+  [ -n "$subnet" ] ||
+    refuse "the nodes' routes and other overlays cover the swarm's pools ($pools); give the network a subnet outside of them"
+  create_swarm_network --subnet "$subnet"
+  await 20 has_subnet || refuse_taken_subnet "$subnet"
+}
+
+# Pulumi creates overlays in parallel, and two of them must not choose the same subnet. The lock is
+# on a folder, because the users of the group docker have no file in common. The lock lasts until
+# the script ends. Without the lock, refuse_taken_subnet reports a collision.
+lock_choice_of_subnet() {
+  has_program flock || return 0
+  exec 7</var/run
+  flock -w 120 7 || :
+}
+
+# The managers accept a network whose subnet is taken, and then never allocate that subnet.
+has_subnet() {
+  local count
+  count=$(inspect_network '{{len .IPAM.Config}}') || exit
+  [ "${count:-0}" -gt 0 ]
+}
+
+# refuse_taken_subnet SUBNET: removes the network, which the next up would otherwise accept.
+refuse_taken_subnet() {
+  remove_network >/dev/null
+  refuse "another network has taken the subnet $1 meanwhile; run up again"
+}
+
+# create_swarm_network OPTION...
 create_swarm_network() {
-  set --
-  if [ -n "${SUBNET-}" ]; then set -- "$@" --subnet "$SUBNET"; fi
   if [ "${ATTACHABLE:?}" = true ]; then set -- "$@" --attachable; fi
   if [ -n "${INTERNAL-}" ]; then set -- "$@" --internal; fi
   if [ "${ENCRYPTED:?}" = true ]; then set -- "$@" --opt encrypted; fi

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { DockerEngine, SwarmCluster, type SwarmClusterArgs } from "../../../components/index.ts";
+import {
+  DockerEngine,
+  SwarmCluster,
+  type SwarmClusterArgs,
+  SwarmNetwork,
+} from "../../../components/index.ts";
 import { ownLabHost } from "../../../stacks/environment/labHosts.ts";
 import { ownHost } from "../../../stacks/settings/hosts.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
@@ -237,6 +242,71 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
         await on("h2", end);
       });
     }
+  });
+
+  describe("with networks in the default pool that only the worker has", () => {
+    const NETWORKS = ["10.0.0.13/24", "10.0.1.13/24"];
+    const onWorker = (verb: string) =>
+      on("h2", NETWORKS.map((each) => `ip address ${verb} ${each} dev eth0`).join("\n"));
+    /** `overlays` has each overlay's `subnet`, by the overlay's name. */
+    const declaring = (overlays: Record<string, string | undefined>, pools?: string[]) => ({
+      program: async () => {
+        const engines = ALL.map((name) => new DockerEngine(name, { host: sshHost(name) }));
+        const nodeOf = (nodeName: string, role: "manager" | "worker") =>
+          ({ nodeName, role, host: sshHost(nodeName), address: privateAddress(nodeName) }) as const;
+        const nodes = [nodeOf("h1", "manager"), nodeOf("h2", "worker")];
+        const { clusterId } = new SwarmCluster("swarm", { nodes, pools }, { dependsOn: engines });
+        for (const [networkName, subnet] of Object.entries(overlays))
+          new SwarmNetwork(networkName, { networkName, subnet, manager: sshHost("h1"), clusterId });
+      },
+    });
+    const subnetsOf = async (names: string) => {
+      const format = "'{{range .IPAM.Config}}{{.Subnet}}{{end}}'";
+      return (await on("h1", `docker network inspect -f ${format} ${names}`)).split("\n").sort();
+    };
+
+    before(() => up(swarm({}, [])));
+    afterEach(async () => {
+      await onWorker("delete");
+      await up(swarm({}, []));
+    });
+
+    it("refuses overlapping pools, and gives two stacks without pools one swarm on a free pool", async () => {
+      await onWorker("add");
+      const overlapping = declaring({}, ["10.0.0.0/16"]);
+      await assert.rejects(stack.preview(overlapping), naming("10.0.0.0/16", "10.0.0.0/24", "h2"));
+      await assert.rejects(stack.up(overlapping), naming("10.0.0.0/16", "10.0.0.0/24", "h2"));
+
+      const [dev, prod] = [declaring({ dev: undefined }), declaring({ prod: undefined })];
+      const second = await inlineStack("guard", "prod", scratchFolder());
+      await up(dev);
+      await second.up(prod);
+      const expected = ["10.61.0.0/24", "10.61.1.0/24", "10.61.2.0/24"];
+      assert.deepEqual(await subnetsOf("ingress dev prod"), expected);
+      await unchanged({ stack }, dev);
+      await unchanged({ stack: second }, prod);
+      await second.destroy();
+      await up(dev);
+    });
+
+    it("keeps an existing swarm and overlay, and keeps new overlays clear of the worker's networks", async () => {
+      const pools = ["10.0.0.0/16"];
+      await up(declaring({ old: "10.0.200.0/24" }, pools));
+      await on("h2", "ip address add 10.0.200.13/24 dev eth0");
+      await onWorker("add");
+      await unchanged({ stack }, declaring({ old: "10.0.200.0/24" }, pools));
+
+      const moved = declaring({ old: "10.0.0.0/25" }, pools);
+      await assert.rejects(stack.preview(moved), naming("10.0.0.0/25", "10.0.0.0/24", "h2"));
+      await assert.rejects(stack.up(moved), naming("10.0.0.0/25", "10.0.0.0/24", "h2"));
+      assert.deepEqual(await subnetsOf("old"), ["10.0.200.0/24"]);
+
+      const grown = declaring({ old: "10.0.200.0/24", one: undefined, two: undefined }, pools);
+      await up(grown);
+      assert.deepEqual(await subnetsOf("one two"), ["10.0.2.0/24", "10.0.3.0/24"]);
+      await on("h2", "ip address delete 10.0.200.13/24 dev eth0");
+      await unchanged({ stack }, grown);
+    });
   });
 
   describe("with public addresses", () => {

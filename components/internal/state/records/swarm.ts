@@ -35,6 +35,11 @@ export const SwarmNodeRecord = defineRecord({
 });
 export type SwarmNodeRecord = ValuesOf<typeof SwarmNodeRecord>;
 
+/** The networks that a swarm or an overlay has avoided at its creation (nodeNetworks.sh). */
+export const NodeNetworksRecord = defineRecord({
+  fields: { nodeNetworks: list("NODE_NETWORKS", " ") },
+});
+
 /** rejoin.sh describes the variables. */
 export const SwarmRejoinRecord = defineRecord({
   component,

@@ -3,15 +3,11 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readScript } from "../../../../../components/internal/shell/scriptText.ts";
 import { fakePrograms } from "../../../fakes.ts";
+import { route } from "../../../routes.ts";
 
 const ENGINE = readScript(
   new URL("../../../../../components/host/docker/engine.sh", import.meta.url),
 );
-
-const hex = (address: string) =>
-  Buffer.from(address.split(".").map(Number)).reverse().toString("hex").toUpperCase();
-const route = (base: string, mask: string, gateway = "0.0.0.0", device = "eth0") =>
-  [device, hex(base), hex(gateway), 1, 0, 0, 0, hex(mask)].join("\t");
 
 /** Creates a fake host with a default route plus `routes`, and an SSH login from `client`. */
 function host(client: string, ...routes: readonly string[]) {

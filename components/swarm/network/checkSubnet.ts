@@ -1,0 +1,71 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { lastRunOf, type Variables, variablesUnchanged } from "../../host/access/lastRun.ts";
+import { type Host, isGone } from "../../host/machines/host.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { NodeNetworksRecord } from "../../internal/state/records/swarm.ts";
+import { declaredNodes } from "../cluster/declaredNodes.ts";
+import {
+  type AskedHost,
+  networksToRecord,
+  overlapIn,
+  refuseIncompleteSurvey,
+  surveyNetworks,
+} from "./nodeNetworks.ts";
+
+interface DeclaredOverlay {
+  readonly networkName: pulumi.Input<string>;
+  readonly manager: Host;
+  readonly clusterId: pulumi.Input<string>;
+  readonly users?: readonly { readonly host: Host }[];
+}
+
+/**
+ * Throws if an overlay gets a `subnet` that overlaps a network of a node. Returns the networks that
+ * network.sh avoids for an overlay without a subnet. `identity` has the variables whose change
+ * replaces the overlay.
+ */
+export async function checkSubnet(
+  network: pulumi.Resource,
+  name: string,
+  args: DeclaredOverlay,
+  identity: Variables,
+): Promise<pulumi.Input<readonly string[]>> {
+  const last = await lastRunOf(name, args.manager, network);
+  const subnet = await valueIfKnown(identity.SUBNET);
+  // An overlay that keeps its `subnet` is accepted even in a new swarm, so that a recovery goes on.
+  const deciding = subnet ? ["SUBNET"] : Object.keys(identity);
+  if (last && (await variablesUnchanged(last, deciding, identity)))
+    return NodeNetworksRecord.read(last)?.nodeNetworks ?? [];
+
+  // The dependencies of the component and of the id may start the hosts and make the swarm.
+  await valueIfKnown([network.urn, args.clusterId]);
+  const survey = await surveyNetworks(hostsOf(args));
+  const networkName = await valueIfKnown(args.networkName);
+  const subject = `swarm network ${networkName ?? name}`;
+  if (survey.overlays.includes(`${networkName} ${subnet}`)) return [];
+  const overlap = subnet && overlapIn(survey, [subnet]);
+  if (overlap) {
+    throw refusal(
+      `${subject}: the subnet ${overlap}, which the overlay would hide from its containers. ` +
+        "Choose another subnet, or set none",
+    );
+  }
+  refuseIncompleteSurvey(survey, subject);
+  return subnet ? [] : networksToRecord(survey);
+}
+
+/** A service's task may run on any node, so the hosts include the nodes that are not in `users`. */
+function hostsOf({ manager, clusterId, users = [] }: DeclaredOverlay): AskedHost[] {
+  const nameOf = (host: Host, argument: string): string =>
+    declaredNodes().get(host)?.nodeName ?? ((host.kind === "ssh" && host.name) || argument);
+  const nodes = declaredNodes().ofSwarm(manager, clusterId);
+  const hosts: AskedHost[] = [
+    { name: nameOf(manager, "the manager"), host: manager, isManager: true },
+    ...nodes.map(({ nodeName, host }) => ({ name: nodeName, host })),
+    ...users.map(({ host }, index) => ({ name: nameOf(host, `users[${index}]`), host })),
+  ];
+  const machines = hosts.map(({ host }) => (host.kind === "ssh" ? host.connection : host.kind));
+  return hosts.filter(
+    ({ host }, index) => !isGone(host) && machines.indexOf(machines[index] ?? "local") === index,
+  );
+}
