@@ -6,6 +6,7 @@ import { childOptions, componentOptions } from "../internal/pulumi/childOptions.
 import { labRecoverCommand } from "../internal/pulumi/commandLines.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
+import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { readFacts } from "../internal/shell/facts.ts";
 import { EtcdMemberRecord } from "../internal/state/records/etcd.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
@@ -114,6 +115,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           SLOWNESS: args.slowness,
           SUPERVISOR: args.supervisor ?? "systemd",
           ...OwnerRecord.write({ owner: args.owner ?? "" }),
+          STACK: stackOwner(),
           LAB_RECOVER: labRecoverCommand(),
           CERTIFICATE: issued?.certificate ?? "",
           KEY: issued?.key ?? "",

@@ -18,7 +18,7 @@
 # stays, and under systemd the member rolls back to its previous unit, version and certificates.
 # There are two more verbs:
 #   look NAME...  runs read-only checks (look.sh): programs, supervisor, address, owner, data,
-#                 ports, package, archive
+#                 claim, ports, listeners, package, archive
 #   owned         prints the members on this host and their owners (ownership.sh); needs no
 #                 variables
 #
@@ -40,6 +40,8 @@
 #   SLOWNESS                etcd's election timeout in seconds (common.sh)
 #   FLAGS                   additional etcd flags; may be empty
 #   OWNER                   project/stack; may be empty
+#   STACK                   project/stack of the program. Errors of other environments name STACK if
+#                           the member has no OWNER
 #   DISK                    the id of the host's disk. The script ignores DISK, and Pulumi's state
 #                           records through DISK with which disk the member has joined
 . ../../host/library/prelude.sh
@@ -61,8 +63,7 @@ check() {
   check_data    # Existing data is usable, and belongs to this cluster.
   check_tls     # TLS is not being turned on or off.
   check_disk_space
-  # up checks the ports again, after it has installed ss and stopped a stray etcd.service.
-  if has_program ss && ! is_packaged_unit_stray; then check_ports; fi
+  check_listeners     # No other process listens on the member's ports.
   "check_${SOURCE:?}" # check_package or check_archive: the etcd version is supported.
   check_upgrade       # That version can take over the existing data.
 }
@@ -148,6 +149,7 @@ save_certificates() {
 save_owner_marks() {
   echo "$TOKEN" >"$STATE/token"
   echo "${OWNER-}" >"$STATE/owner"
+  echo "${STACK-}" >"$STATE/stack"
   # Pulumi's state may still have a down of dockernet 1.4.0 for this VM's predecessor. That down
   # reads the VM's serial from this file, and then spares this member.
   echo "${dockernet_machine-}" >"$STATE/machine"

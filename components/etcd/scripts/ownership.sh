@@ -43,16 +43,76 @@ list_owner_marks() {
 # Refuses if a member of another environment on this host has the same name or port, even if that
 # member is stopped.
 check_owner() {
-  local folder owner
-  if has_own_token; then return 0; fi
+  local folder
   for folder in "${STATE%/*}"/dockernet-etcd-* "${PRIVATE%/*}"/dockernet-etcd-*; do
-    owner=$(print_folder_owner "$folder") || exit
-    owner=$(print_printable "$owner") || exit
-    case $owner in - | "${OWNER-}") continue ;; esac
-    if [ "${folder##*/}" = "$UNIT" ] || has_same_port "$folder"; then
-      refuse "etcd on this host belongs to environment $owner; use other hosts, or destroy that environment first"
+    [ -d "$folder" ] || continue
+    if [ "${folder##*/}" = "$UNIT" ]; then
+      check_namesake "$folder"
+    else
+      check_neighbor "$folder"
     fi
   done
+}
+
+# check_namesake FOLDER: check_claim judges a member without an owner mark.
+check_namesake() {
+  local owner
+  if has_own_token; then return 0; fi
+  owner=$(print_folder_owner "$1") || exit
+  owner=$(print_printable "$owner") || exit
+  case $owner in - | "${OWNER-}") return 0 ;; esac
+  refuse "etcd on this host belongs to environment $owner; use other hosts or member names, or destroy that environment first"
+}
+
+# check_neighbor FOLDER: refuses if this member would get a socket of the member in FOLDER. A socket
+# that this member has already is accepted, so that a stopped neighbor blocks no other change.
+check_neighbor() {
+  local token owner own_sockets other_sockets socket environment holder
+  token=$(print_file_if_present "$1/token") || exit
+  owner=$(print_folder_owner "$1") || exit
+  # A former member of this cluster or environment is in the way only while it runs (ports.sh).
+  if [ "${token:--}" = "${TOKEN?}" ] || [ "$owner" = "${OWNER-}" ]; then return 0; fi
+  own_sockets=$(list_configured_sockets "$STATE") || exit
+  other_sockets=$(list_configured_sockets "$1") || exit
+  for socket in $(list_wanted_sockets); do
+    if has_line "$own_sockets" "$socket" || ! has_line "$other_sockets" "$socket"; then continue; fi
+    environment=$(print_environment_of "$1") || exit
+    holder="the cluster $token"
+    if [ -n "$environment" ]; then holder="environment $environment"; fi
+    holder=$(print_printable "${1##*/dockernet-etcd-} of $holder") || exit
+    refuse "port ${socket#*:} belongs to the etcd member $holder; choose another port, or remove that member first"
+  done
+}
+
+# Prints each ADDRESS:PORT on which this member is to listen.
+list_wanted_sockets() {
+  printf '%s\n' "${ADDRESS:?}:${CLIENT_PORT:?}" "127.0.0.1:$CLIENT_PORT" "$ADDRESS:${PEER_PORT:?}"
+}
+
+# list_configured_sockets FOLDER: prints each ADDRESS:PORT on which the member in FOLDER listens
+# when it runs. The unit comes first, because a rollback does not restore the file `arguments`.
+list_configured_sockets() {
+  local command_line
+  command_line=$(print_file_if_present "${UNIT_FILE%/*}/${1##*/}.service") || return
+  [ -n "$command_line" ] || command_line=$(print_file_if_present "$1/arguments") || return
+  echo "$command_line" | awk '{
+    for (word = 1; word < NF; word++) {
+      if ($word !~ /^--listen-(peer|client)-urls$/) continue
+      urls = $(word + 1)
+      gsub(/https?:\/\//, "", urls)
+      gsub(/,/, "\n", urls)
+      print urls
+    }
+  }'
+}
+
+# print_environment_of FOLDER: prints the member's owner mark, or else the stack that has declared
+# the member. Prints nothing if an earlier release has made the member without an owner.
+print_environment_of() {
+  local environment
+  environment=$(print_file_if_present "$1/owner") || return
+  [ -n "$environment" ] || environment=$(print_file_if_present "$1/stack") || return
+  print_printable "$environment"
 }
 
 has_own_token() {
@@ -63,16 +123,6 @@ has_own_token() {
     if has_line "$token" "$TOKEN"; then return 0; fi
   done
   return 1
-}
-
-# has_same_port FOLDER: succeeds if the member whose state is in FOLDER uses this member's client
-# port or peer socket. The client port conflicts whatever the address, because every member also
-# listens on 127.0.0.1.
-has_same_port() {
-  local arguments
-  arguments=$(print_file_if_present "$1/arguments") || exit
-  contains "$arguments" "//127.0.0.1:${CLIENT_PORT:?} " ||
-    contains "$arguments" "//${ADDRESS:?}:${PEER_PORT:?} "
 }
 
 # Refuses if the data or the systemd unit with this member's name belongs to another cluster or to
@@ -119,8 +169,7 @@ print_claim_conflict() {
 # owner mark may even match, if a stack with the same name exists in another Pulumi backend.
 print_cluster_conflict() {
   local owner token
-  owner=$(print_file_if_present "$1/owner") || return
-  owner=$(print_printable "$owner") || return
+  owner=$(print_environment_of "$1") || return
   token=$(print_printable "$2") || return
-  echo "$1 has the data of the cluster $token${owner:+ of environment $owner}, which is not in this state; use other hosts, or destroy it from the stack and backend that made it"
+  echo "$1 has the data of the cluster $token${owner:+ of environment $owner}, which is not in this state; use other hosts or member names, or destroy it from the stack and backend that made it"
 }

@@ -177,6 +177,47 @@ describe("an etcd member", () => {
     }
   });
 
+  const running = { active: "active", "dockernet-etcd-a/token": "t" };
+  const ownerless = (peerUrl: string): Files => ({
+    "dockernet-etcd-b/token": "theirs",
+    "dockernet-etcd-b/stack": "p/prod",
+    "dockernet-etcd-b/arguments": `--listen-peer-urls ${peerUrl} --initial-cluster c=https://127.0.0.1:2380`,
+  });
+
+  it("is refused a new port of another stack's member, also with data and without owners", () => {
+    for (const [files, holder] of [
+      [other("b", 2379), "p/first"],
+      [other("b", 2380), "p/first"],
+      [ownerless("https://127.0.0.1:2379"), "p/prod"],
+      [{ ...ownerless("http://127.0.0.1:2380"), "dockernet-etcd-b/stack": "" }, "theirs"],
+    ] as const) {
+      const { status, stderr } = host({ ...running, ...files }).run("OWNER=; check_owner");
+      assert.deepEqual([status, stderr.includes(holder)], [1, true], stderr);
+    }
+  });
+
+  it("keeps a port that it has, and shares a peer port with a member on another address", () => {
+    const own = { "dockernet-etcd-a/arguments": "--listen-client-urls https://127.0.0.1:2379" };
+    for (const files of [{ ...own, ...other("b", 2379) }, ownerless("https://10.0.0.9:2380")])
+      assert.equal(host({ ...running, ...files }).run("check_owner").status, 0);
+  });
+
+  for (const [address, isTaken] of [
+    ["127.0.0.1", true],
+    ["0.0.0.0", true],
+    ["*", true],
+    ["[::ffff:127.0.0.1]", true],
+    ["[::]", false],
+    ["127.0.0.53%lo", false],
+  ] as const) {
+    it(`that runs is ${isTaken ? "refused" : "given"} a port on which a process listens at ${address}`, () => {
+      const line = `LISTEN 0 511 ${address}:2379 0.0.0.0:* users:(("node",pid=${process.pid},fd=3))`;
+      const fakes = `ss() { echo '${line}'; }; print_main_pid() { echo 1; }`;
+      const { status, stderr } = host(running).run(`${fakes}; check_ports`);
+      assert.deepEqual([status !== 0, stderr.includes(`${process.pid}`)], [isTaken, isTaken]);
+    });
+  }
+
   it("is accepted beside a member on other ports, or under a new owner if the token matches", () => {
     for (const files of [
       other("b", 23790),
