@@ -7,6 +7,7 @@ import { withAcceptedFlags } from "./args/harmfulFlags.ts";
 import { clientUrl, type MemberIdentity, peerUrl } from "./args/settings.ts";
 import { type Cluster, validateCluster } from "./args/validate.ts";
 import { issueCertificates } from "./certificates/certificates.ts";
+import { withFreePorts } from "./members/checkPorts.ts";
 import { startMembers } from "./members/members.ts";
 import { describeQuorum, waitForQuorum } from "./members/quorum.ts";
 import { recordMembers } from "./members/roster.ts";
@@ -67,7 +68,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
     noteHarmless(this, opts);
     const options = childOptions(opts, { parent: this });
-    const cluster = withAcceptedFlags(validateCluster(this, name, args, options));
+    const cluster = withFreePorts(withAcceptedFlags(validateCluster(this, name, args, options)));
     const token = createToken(cluster);
     const certificates = issueCertificates(cluster, token);
     const membership = recordMembers(cluster, token);

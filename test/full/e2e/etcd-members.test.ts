@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
-import { EtcdCluster } from "../../../components/etcd/EtcdCluster.ts";
+import { EtcdCluster, type EtcdClusterMember } from "../../../components/etcd/EtcdCluster.ts";
 import { SshKey } from "../../../components/host/SshKey.ts";
 import { ServiceImage } from "../../../components/image/ServiceImage.ts";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
@@ -9,6 +9,7 @@ import { run } from "../../../components/internal/util/run.ts";
 import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
 import { PracticeNode } from "../../../components/practice/PracticeNode.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
+import { naming } from "../../support/assertions.ts";
 import {
   type EtcdClient,
   memberNames,
@@ -21,7 +22,7 @@ import { assertSameData } from "../../support/etcd/sameData.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
-import { workshop } from "../../support/workshop.ts";
+import { scratchFolder, workshop } from "../../support/workshop.ts";
 
 const NODES = [1, 2, 3] as const;
 type Node = (typeof NODES)[number];
@@ -32,6 +33,7 @@ interface Options {
   readonly rotation?: string;
   readonly tokenPrefix?: string;
   readonly namePrefix?: string;
+  readonly ports?: Pick<EtcdClusterMember, "clientPort" | "peerPort">;
 }
 
 describe("changing the members of a running etcd cluster", function () {
@@ -48,7 +50,7 @@ describe("changing the members of a running etcd cluster", function () {
   let client: EtcdClient;
 
   const program =
-    ({ members, flags, rotation, tokenPrefix, namePrefix = "node" }: Options): PulumiFn =>
+    ({ members, flags, rotation, tokenPrefix, namePrefix = "node", ports }: Options): PulumiFn =>
     async () => {
       const labels = { "dockernet.test": name };
       const lan = new BridgeNetwork("lan", { networkName: name, subnet, labels });
@@ -69,13 +71,14 @@ describe("changing the members of a running etcd cluster", function () {
           memberName: `${namePrefix}${node}`,
           address: address(node),
           host: (nodes[node - 1] as PracticeNode).host,
+          ...ports,
         })),
         flags,
         rotation,
         tokenPrefix,
       });
       const { token, quorum, caCertificate: ca, clientCertificate: cert, clientKey: key } = cluster;
-      return { token, quorum, ca, cert, key };
+      return { token, quorum, ca, cert, key, lastLogin: nodes.at(-1)?.host.connection };
     };
   const up = async (options: Options) => {
     const { stdout } = await stack.up({ program: program(options) });
@@ -114,6 +117,41 @@ describe("changing the members of a running etcd cluster", function () {
     assert.doesNotMatch(stdout, /replace/);
     await up({ members: NODES });
     await unchanged({ stack }, { program: program({ members: NODES }) });
+  });
+
+  it("refuses the ports of another stack and of a process, before any member stops", async () => {
+    await up({ members: NODES });
+    const connection = (await stack.outputs()).lastLogin?.value;
+    const neighborOn = (clientPort: number, memberName = "neighbor") => ({
+      program: async () => {
+        const host = { kind: "ssh", connection } as const;
+        const members = [{ memberName, address: address(3), host, clientPort, peerPort: 3380 }];
+        new EtcdCluster("etcd", { members });
+      },
+    });
+    const neighbor = await inlineStack("members", "prod", scratchFolder());
+    await assert.rejects(neighbor.preview(neighborOn(2380)), naming("2380", "members/test"));
+    await assert.rejects(neighbor.preview(neighborOn(2379, "node3")), naming("members/test"));
+    await assert.rejects(neighbor.preview(neighborOn(22)), naming("port 22", "sshd"));
+    await neighbor.up(neighborOn(3379));
+
+    const ids = () => Promise.all(NODES.map((node) => on(node, "pidof", "etcd")));
+    const before = await ids();
+    for (const [ports, holder] of [
+      [{ clientPort: 3379 }, "members/prod"],
+      [{ peerPort: 3380 }, "members/prod"],
+      [{ clientPort: 22 }, "sshd"],
+    ] as const) {
+      const edited = { program: program({ members: NODES, ports }) };
+      await assert.rejects(stack.preview(edited), naming(holder));
+      await assert.rejects(stack.up(edited), naming(holder));
+    }
+    assert.deepEqual(await ids(), before);
+    await unchanged({ stack }, { program: program({ members: NODES }) });
+
+    await neighbor.up(neighborOn(4379));
+    await unchanged({ stack: neighbor }, neighborOn(4379));
+    await neighbor.destroy();
   });
 
   it("rejoins the first member after its host and its disk are deleted", async () => {
