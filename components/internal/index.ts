@@ -30,6 +30,7 @@ export * from "./util/nodeId.ts";
 export * from "./util/poll.ts";
 export * from "./util/ports.ts";
 export * from "./util/printable.ts";
+export * from "./util/procNet.ts";
 export * from "./util/quote.ts";
 export * from "./util/ranges.ts";
 export * from "./util/run.ts";

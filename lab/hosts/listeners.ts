@@ -1,5 +1,5 @@
-import { isIPv6, SocketAddress } from "node:net";
-import { readScript } from "../../components/internal/index.ts";
+import { isIPv6 } from "node:net";
+import { addressInProc, bracketedIpv6, readScript } from "../../components/internal/index.ts";
 import type { Container } from "./containers.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
@@ -92,20 +92,6 @@ export async function socketsOfContainers(
       .map((each) => [each, socketsOf(each)]),
   );
 }
-
-/**
- * Converts a hexadecimal address from /proc/net to the notation that `ss` uses. /proc prints each
- * group of four bytes as a little-endian number.
- */
-function addressInProc(hex: string): string {
-  const bytes = Buffer.from(hex, "hex").swap32();
-  if (bytes.length === 4 || /^0{16}FFFF0000/.test(hex)) return bytes.subarray(-4).join(".");
-  return /^0+$/.test(hex) ? "*" : bracketedIpv6(bytes.toString("hex").replace(/.{4}(?!$)/g, "$&:"));
-}
-
-/** Formats an IPv6 address in its shortest form, enclosed in brackets. */
-export const bracketedIpv6 = (address: string): string =>
-  `[${new SocketAddress({ address, family: "ipv6" }).address}]`;
 
 export const listensOnAddress = (socket: Socket, address: string): boolean => {
   const matchingAddresses = isIPv6(address)

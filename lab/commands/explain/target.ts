@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
+import { bracketedIpv6 } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { bracketedIpv6 } from "../../hosts/listeners.ts";
 import type { TargetService } from "../../network/diagnosis/service.ts";
 
 const PORTS = new Map(

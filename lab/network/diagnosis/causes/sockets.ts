@@ -1,6 +1,7 @@
 import { isIPv4, isIPv6 } from "node:net";
 import {
   type Advice,
+  bracketedIpv6,
   type Finding,
   markAsDeliberate,
   markAsGuess,
@@ -11,7 +12,6 @@ import {
 } from "../../../../components/internal/index.ts";
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
 import {
-  bracketedIpv6,
   listensOnAddress,
   type Socket,
   socketsIn,

@@ -1,6 +1,11 @@
 import { isIPv6 } from "node:net";
-import { type Finding, markAsPlaced, problem, sh } from "../../../../components/internal/index.ts";
-import { bracketedIpv6 } from "../../../hosts/listeners.ts";
+import {
+  bracketedIpv6,
+  type Finding,
+  markAsPlaced,
+  problem,
+  sh,
+} from "../../../../components/internal/index.ts";
 import { type Netns, readIn, sysctlIn } from "../../../hosts/netns.ts";
 import type { Flow } from "../../trace/path.ts";
 import { sysctlAdvice } from "../lasting.ts";
