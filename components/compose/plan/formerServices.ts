@@ -23,7 +23,7 @@ export function formerServicesOf(history: History): FormerService[] {
   return [...recorded, ...survivors];
 }
 
-export function servicesOfContainers({ containers }: History): FormerService[] {
+function servicesOfContainers({ containers }: History): FormerService[] {
   return [...containers.values()].flatMap(({ labels, binds, mounts }) => {
     const labelled = (key: string) => labels.find(({ label }) => label === key)?.value;
     const name = labelled(COMPOSE_SERVICE);

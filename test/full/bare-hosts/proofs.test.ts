@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { networkOf } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { eventually, naming } from "../../support/assertions.ts";
 import { visit } from "../../support/hosts/application.ts";
@@ -118,6 +119,36 @@ describe("a project from the template, whose network or release is broken", func
     );
     await owner.runs(`git checkout .; ${UP}`);
     assert.equal(await site(), 3);
+  });
+
+  it("keeps the site up when nginx.conf still names a renamed service, and takes a whole rename at once", async () => {
+    const rename = `sed -i 's/^  web:/  api:/' compose.yaml; sed -i 's/"web"/"api"/' index.ts`;
+    const running = () => hosts().on("h1", "docker ps --format {{.Names}}");
+    await owner.runs(`git checkout .; ${UP}`);
+    const visits = await site();
+    for (const edit of [rename, ":"]) naming("proxy", "web:8000")(await failedUp(edit));
+    assert.equal(await site(), visits + 1);
+
+    await owner.runs(`sed -i s/web:8000/api:8000/ nginx.conf; ${UP}; ${UP} --expect-no-changes`);
+    assert.doesNotMatch(await running(), /-web-/);
+    assert.equal(await site(), visits + 2);
+    // The way back is a rename of all three files in one update.
+    assert.doesNotMatch(await owner.runs(`git checkout .; ${UP}`), /warning: expect/);
+    assert.doesNotMatch(await running(), /-api-/);
+    assert.equal(await site(), visits + 3);
+  });
+
+  it("keeps the site up when an overlay gets the subnet of the hosts", async () => {
+    await owner.runs(`git checkout .; ${UP}`);
+    const visits = await site();
+    const subnet = networkOf(`${hosts().gateway}/24`);
+    const edit = `sed -i 's|internal: true|&, ipam: {config: [{subnet: ${subnet}}]}|' compose.yaml`;
+    const { code, printed } = await owner.tries(`${edit}; pulumi preview`);
+    assert.notEqual(code, 0, printed);
+    for (const failure of [{ message: printed }, await failedUp()])
+      naming("back-overlay", subnet, "node1")(failure);
+    assert.equal(await site(), visits + 1);
+    await owner.runs(`git checkout .; ${UP}`);
   });
 
   it("explains across the hosts, with a fix for the right host, and installs nothing", async () => {

@@ -99,10 +99,30 @@ describe("the argument expect of a ComposeProject on one engine", function () {
     );
   });
 
-  it("warns once that a page is checked before a dropped service is removed", async () => {
+  it("fails for a removed service to which a connection is open, until its container is stopped", async () => {
     shop.args = { expect: EXPECT.slice(0, 1) };
+    write({ command: ["nc", "-ll", "-p", "80", "-e", "cat"] });
+    await shop.up();
+    await sh(`docker exec --detach ${shop.name}-web-1 sh -c 'sleep 1d | nc db 80'`);
     write({ profiles: ["unused"] });
-    assert.match((await shop.up()).message, /warning: expect: .* db\b/);
+    const { message } = await shop.failure();
+    naming("web", "db:80")({ message });
+    assert.match(await shop.runs("db"), /running/);
+    await sh(/docker stop .*/.exec(message)?.[0] ?? assert.fail(message));
+    assert.doesNotMatch((await shop.up()).message, /warning/);
+    assert.equal(await shop.runs("db"), "");
+  });
+
+  it("removes an unused service at once, and warns once for a service without replicas", async () => {
+    for (const [db, warns] of [
+      [{ profiles: ["unused"] }, false],
+      [{ scale: 0 }, true],
+    ] as const) {
+      write();
+      await shop.up();
+      write(db);
+      assert.equal(/warning: expect: .* db\b/.test((await shop.up()).message), warns);
+    }
     assert.doesNotMatch((await shop.up()).message, /warning/);
     write();
   });

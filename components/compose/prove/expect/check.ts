@@ -5,14 +5,14 @@ import { connection } from "../../../internal/pulumi/sdk.ts";
 import { forTerminal } from "../../../internal/util/controlCharacters.ts";
 import type { ComposeProjectArgs } from "../../args.ts";
 import type { ComposeModel } from "../../model/types.ts";
-import { servicesOfContainers } from "../../plan/formerServices.ts";
 import { throwIfComposeProblems } from "../../read/readProject.ts";
 import type { Outcomes } from "../../release/outcomes.ts";
 import type { PathTests } from "../pathTests.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { checkConnection } from "./connections.ts";
-import { expectationsIn, expectedPagesIn, isService } from "./expectations.ts";
+import { type ExpectedPage, expectationsIn, expectedPagesIn, isService } from "./expectations.ts";
 import { checkPage, type Failure } from "./pages.ts";
+import { watchingRemovedServices } from "./removedServices.ts";
 
 export async function refuseWrongExpectations(
   model: ComposeModel,
@@ -53,15 +53,12 @@ export async function checkExpectations(
       return failure === undefined ? undefined : { what: `${title}: ${failure}` };
     });
   const requested = pulumi.runtime.isDryRun() || absent.length > 0 ? [] : pages;
-  if (requested.length > 0) await warnOfDroppedServices(surroundings);
-  for (const page of requested) {
-    const title = `${page.key} {http: ${page.service}:${page.port}}`;
-    const check = checkPage(surroundings, outcomes, page);
-    checks.push(
-      check.then((failure) => failure && { ...failure, what: `${title}: ${failure.what}` }),
-    );
-  }
-  const failures = (await Promise.all(checks)).filter((failure) => failure !== undefined);
+  const requestPages = () => checkPages(surroundings, outcomes, requested);
+  const [ofConnections, ofPages] = await Promise.all([
+    Promise.all(checks),
+    requested.length > 0 ? watchingRemovedServices(surroundings, outcomes, requestPages) : [],
+  ]);
+  const failures = [...ofConnections, ...ofPages].filter((failure) => failure !== undefined);
   if (failures.length === 0) return;
 
   // A page may depend on any service behind its server.
@@ -75,16 +72,17 @@ export async function checkExpectations(
   await failInStep(component, `${name}-expect`, `${name} meets its expectations`, `\n${reason}`);
 }
 
-/** Pulumi deletes only after the program has ended, so a dropped service may still serve a page. */
-async function warnOfDroppedServices({ context, connected }: Surroundings): Promise<void> {
-  const dropped = servicesOfContainers(context.history)
-    .map(({ name }) => name)
-    .filter((name) => !connected.plan.services.some((service) => service.name === name));
-  if (dropped.length === 0) return;
-  const warning =
-    `expect: the pages are checked before Pulumi removes ${[...new Set(dropped)].join(", ")}. ` +
-    "Run pulumi up once more to check the pages without those containers";
-  await logWarning(forTerminal(warning), context.component);
+async function checkPages(
+  surroundings: Surroundings,
+  outcomes: Outcomes,
+  pages: readonly ExpectedPage[],
+): Promise<Failure[]> {
+  const checks = pages.map(async (page) => {
+    const title = `${page.key} {http: ${page.service}:${page.port}}`;
+    const failure = await checkPage(surroundings, outcomes, page);
+    return failure ? { ...failure, what: `${title}: ${failure.what}` } : [];
+  });
+  return (await Promise.all(checks)).flat();
 }
 
 /** Moving or restoring data takes an update without a replica of the database, which must succeed. */
