@@ -19,10 +19,12 @@
 . ./settings.sh
 . ./group.sh
 . ./removal.sh
+. ./sharing.sh
 
 SUBJECT="Docker engine of this host"
 # The STATE folder records the installation in these files:
 #   owner        the owner mark
+#   users        the other stacks that use the engine (sharing.sh)
 #   source       "package" or "archive"
 #   before       paths that existed before the installation (removal.sh)
 #   daemon.json  a copy of the daemon.json that settings.sh wrote
@@ -49,6 +51,8 @@ up() {
   if is_our_engine; then
     start_engine
     : >"$STATE/complete"
+  elif can_share_engine; then
+    with_install_lock join_users
   fi
   print_engine_version
 }
@@ -67,11 +71,23 @@ holds() {
 down() {
   [ -d "$STATE" ] || return 0
   as_root
+  with_install_lock give_engine_up
+}
+
+give_engine_up() {
+  local heir
+  [ -d "$STATE" ] || return 0 # Another stack may have held the lock.
   if ! has_our_mark; then
+    drop_user "$OWNER"
     report_other_owner
     return
   fi
   if is_our_engine; then
+    heir=$(print_heir) || exit
+    if [ -n "$heir" ]; then
+      pass_engine_to "$heir"
+      return
+    fi
     remove_engine_unless_used
   else
     hand_over_engine "somebody else has installed it"
@@ -128,9 +144,8 @@ move_former_mark() {
   if [ "${VERB-}" != update ] || [ -z "${FORMER_OWNER-}" ]; then return; fi
   has_owner_mark "$FORMER_OWNER" || return 0
   as_root
-  echo "$OWNER" >"$STATE/owner.new"
-  sync "$STATE/owner.new"
-  mv "$STATE/owner.new" "$STATE/owner"
+  drop_user "$FORMER_OWNER"
+  write_owner_mark "$OWNER"
 }
 
 # Also completes an installation that was interrupted or has lost a program.
@@ -209,12 +224,12 @@ remove_engine_unless_used() {
   if [ -n "$engine_users" ]; then
     hand_over_engine "it is in use ($engine_users)"
   else
-    with_install_lock remove_engine
+    remove_engine
   fi
 }
 
 # hand_over_engine REASON: leaves the engine and its packages to the host's administrator.
 hand_over_engine() {
   echo "$SUBJECT: $1, so it stays installed; this stack no longer manages it" >&2
-  with_install_lock hand_over_packages engine
+  hand_over_packages engine
 }

@@ -148,6 +148,38 @@ describe("the owner mark of a Docker engine, after a rename of the stack", () =>
   }
 });
 
+describe("a Docker engine that several stacks declare", () => {
+  /** Runs steps such as `dev up`, after `dev` has installed the engine. Returns who removes it. */
+  function removers(...steps: string[]) {
+    const { run, state, begin } = host({ dockerd: "", docker: "", "dpkg-query": "echo installed" });
+    begin("package");
+    run('mkdir "$LEDGER"; add_to_ledger installed docker.io');
+    writeFileSync(join(state, "owner"), "dev\n");
+    writeFileSync(join(state, "complete"), "");
+    return steps.filter((step) => {
+      const [owner, verb, former = ""] = step.split(" ");
+      const variables = `OWNER=${owner} VERB=${verb} FORMER_OWNER=${former}`;
+      const spies = "existed() { :; }; start_engine() { :; }; remove_engine() { echo removed; }";
+      const { status, stdout } = run(`${spies}; ${variables}; ${verb === "down" ? "down" : "up"}`);
+      assert.equal(status, 0, step);
+      return stdout.includes("removed");
+    });
+  }
+  const STORIES = [
+    ["prod up", "dev down", "prod down"],
+    ["prod up", "prod down", "dev down"],
+    ["prod up", "prod update", "test up", "dev down", "prod down", "test down"],
+    ["prod up", "dev down", "dev up", "prod down", "dev down"],
+    ["prod up", "live update prod", "dev down", "live down"],
+    ["prod up", "dev down", "live update prod", "live down"],
+  ];
+  for (const steps of STORIES) {
+    it(`is removed only by the last of: ${steps.join(", ")}`, () => {
+      assert.deepEqual(removers(...steps), steps.slice(-1));
+    });
+  }
+});
+
 describe("a Docker engine that this stack has installed", () => {
   it("is in /usr/local, or in /usr/local/lib if an earlier release left a folder, symlink or unit", () => {
     const home = (left: string) => {

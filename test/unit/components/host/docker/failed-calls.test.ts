@@ -52,9 +52,7 @@ describe("a failed call during the removal of a Docker engine", () => {
   it("does not make an incomplete engine with volumes look unused if find fails", () => {
     const { run, path } = host({ find: "exit 1" });
     mkdirSync(path("docker/volumes/data"), { recursive: true });
-    const { status, stdout } = run(
-      "with_install_lock() { echo changed; }; remove_engine_unless_used",
-    );
+    const { status, stdout } = run("remove_engine() { echo changed; }; remove_engine_unless_used");
     assert.deepEqual([status, stdout], [1, ""]);
   });
 
