@@ -8,7 +8,7 @@ import { recordedState } from "../internal/state/fromSdk.ts";
 import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import type { ComposeExpectation, ComposeProjectArgs } from "./args.ts";
 import { planAndConnect } from "./connect/connect.ts";
-import { identifyVmsEarly, withVms } from "./connect/replacedVms.ts";
+import { watchVmsEarly, withVms } from "./connect/replacedVms.ts";
 import { ProjectResources } from "./declare/declare.ts";
 import { layGroundwork } from "./declare/groundwork.ts";
 import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
@@ -61,7 +61,7 @@ export class ComposeProject extends pulumi.ComponentResource {
   constructor(name: string, args: ComposeProjectArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ComposeProject", name, {}, componentOptions(opts));
     ensureCommandProvider(this, name);
-    identifyVmsEarly(args);
+    watchVmsEarly({ component: this, args });
 
     const { variables = {} } = args;
     // Without outputs among the variables, the constructor itself refuses a wrong file.

@@ -22,6 +22,7 @@ export * from "./util/digest.ts";
 export * from "./util/dockerNames.ts";
 export * from "./util/engineReader.ts";
 export * from "./util/finding.ts";
+export * from "./util/hostPorts.ts";
 export * from "./util/identity.ts";
 export * from "./util/inspected.ts";
 export * from "./util/inspectObjects.ts";

@@ -1,19 +1,15 @@
 import { isIPv6 } from "node:net";
-import { addressInProc, bracketedIpv6, readScript } from "../../components/internal/index.ts";
+import {
+  addressInProc,
+  bracketedIpv6,
+  parseSockets,
+  readScript,
+  type Socket,
+  socketsCommand,
+} from "../../components/internal/index.ts";
 import type { Container } from "./containers.ts";
 import { ProbeError } from "./probeError.ts";
 import type { HostSession } from "./session.ts";
-
-export interface Socket {
-  /**
-   * The socket's local address as `ss` prints it. `*` means all IPv4 and IPv6 addresses, and `[::]`
-   * means all IPv6 addresses only.
-   */
-  readonly address: string;
-  readonly port: number;
-  /** The process that owns the socket, described for users, such as `nginx (process 42)`. */
-  readonly owner: string;
-}
 
 /**
  * Lists the listening sockets of the host, or of the network namespace that the command prefix
@@ -24,24 +20,10 @@ export async function socketsIn(
   enter: readonly string[] = [],
   protocol = "tcp",
 ): Promise<Socket[]> {
-  const printed = await session.readOrUndefined([
-    ...enter,
-    "ss",
-    "--listening",
-    `--${protocol}`,
-    "--numeric",
-    "--no-header",
-    "--processes",
-  ]);
+  const printed = await session.readOrUndefined([...enter, ...socketsCommand(protocol)]);
   if (printed === undefined)
     throw new ProbeError("the listening sockets could not be listed: ss failed");
-  return [...printed.matchAll(/^\S+ +\d+ +\d+ +(\S+?)(?:%\S+)?:(\d+) .*$/gm)].map(
-    ([line, address = "", port]) => {
-      const [, program, pid] = /\(\("([^"]+)",pid=(\d+)/.exec(line) ?? [];
-      const owner = program ? `${program} (process ${pid})` : "a process that only root can see";
-      return { address: address.replace(/^\[::ffff:(.*)\]$/, "$1"), port: Number(port), owner };
-    },
-  );
+  return parseSockets(printed);
 }
 
 /** The state code that marks a listening socket in /proc/net/tcp and /proc/net/udp. */

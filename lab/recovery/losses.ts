@@ -1,5 +1,4 @@
-import { mayHoldData } from "../../components/compose/index.ts";
-import type { Mounts } from "../../components/container/index.ts";
+import { type Mounts, mayHoldData } from "../../components/container/index.ts";
 import {
   abridged,
   counted,

@@ -194,7 +194,7 @@ function lifecycleArgs(
     healthTimeoutSec,
     life: { ...life, awaitsFirstResult: healthTimeoutSec === undefined },
   };
-  if (isHealthcheckOff(service)) return common;
+  if (isHealthcheckOff(service)) return { ...common, imageHealthcheck: false };
   const { tests, ...timings } = healthcheckOf(service) ?? {};
   if (!tests) return { ...common, imageHealthcheck: true };
   return { ...common, healthcheck: { tests: tests.map(fill), ...timings } };

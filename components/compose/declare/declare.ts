@@ -197,6 +197,7 @@ export class ProjectResources {
             containerName: this.stoppingFirst(service, name),
             release: roleOf(name),
             keptVolumeNotice,
+            project: this.name,
           },
           options,
         ),

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import { Address6 } from "ip-address";
 import { networkOf, overlap } from "../../internal/util/cidr.ts";
+import { addressesCollide } from "../../internal/util/hostPorts.ts";
 import { ipv6AddressOf } from "../model/endpoints.ts";
 import { activePoolsOf, canonicalAddress } from "../model/subnets.ts";
 import type { ComposeModel } from "../model/types.ts";
@@ -73,14 +74,10 @@ export function collide(one: Asset, other: Asset): boolean {
   if (isData(one) && isData(other)) return storesOverlap(one, other);
   if (one.kind === "subnet") return subnetsOverlap(one.value, other.value);
   if (one.value !== other.value) return false;
-  if (one.scope === other.scope) return true;
-  if (one.kind !== "host port") return false;
-  return listensAlsoOn(one.scope, other.scope) || listensAlsoOn(other.scope, one.scope);
+  return one.kind === "host port"
+    ? addressesCollide(one.scope, other.scope)
+    : one.scope === other.scope;
 }
-
-/** The engine reports a port on all IPv4 and IPv6 addresses with an empty address. */
-const listensAlsoOn = (wildcard: string | undefined, address = ""): boolean =>
-  wildcard === "" || wildcard === (address.includes(":") ? "::" : "0.0.0.0");
 
 function subnetsOverlap(one: string, other: string): boolean {
   if (one.includes(":") !== other.includes(":")) return false;

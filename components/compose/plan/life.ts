@@ -17,7 +17,7 @@ export function lifeOf(model: ComposeModel, name: string): Life {
   return {
     kind: isJob(model, name) ? "job" : otherKind,
     healthcheck: isAwaitedAs(model, name, "service_healthy") ? "required" : "optional",
-    isRevived: true,
+    rerunsFailedJob: true,
     isOptional: isOptional(model, name),
     hasDependents: runningServices(model).some(([, { depends_on }]) => depends_on?.[name]),
   };

@@ -1,14 +1,11 @@
 import { posix } from "node:path";
+import { mayHoldData } from "../../container/args/mounts.ts";
 import { folderAbove, pathsOverlap } from "../model/paths.ts";
 import type { ComposeModel, Service } from "../model/types.ts";
 import type { PlannedBind, PlannedService, Store, StoreId } from "./types.ts";
 
 // Every rule about data identifies a volume or folder through this file. A volume's key, the name
 // of the service and the target of the mount may all change while the data stays the same.
-
-/** False for sockets and system paths, which many Compose files mount without `:ro`. */
-export const mayHoldData = (hostPath: string): boolean =>
-  !/\.sock$|^\/(dev|proc|sys|etc\/localtime|etc\/timezone)(\/|$)/.test(hostPath);
 
 export function planStores(
   model: ComposeModel,

@@ -1,9 +1,9 @@
 import { posix } from "node:path";
+import { mayHoldData } from "../../container/args/mounts.ts";
 import { abridged } from "../../internal/util/lists.ts";
 import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import { folderAbove, isWithin, pathsOverlap } from "../model/paths.ts";
 import { firstContainerOf } from "../plan/history.ts";
-import { mayHoldData } from "../plan/stores.ts";
 import type { ComposePlan, Holding, PlannedBind } from "../plan/types.ts";
 import { absoluteHostPath, currentHoldings, ownContainers, recordedHoldings } from "./held.ts";
 import { scaleToZeroAdvice } from "./leftVolumes.ts";

@@ -1,16 +1,14 @@
 import { posix } from "node:path";
+import { mayHoldData } from "../../container/args/mounts.ts";
 import { COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
+import { isStopped, portsHeldBy } from "../../internal/util/hostPorts.ts";
 import type { InspectedContainer, InspectedNetwork } from "../../internal/util/inspected.ts";
 import { collide, isData } from "../plan/holdings.ts";
 import { hostSuffix } from "../plan/resourceNames.ts";
-import { mayHoldData } from "../plan/stores.ts";
 import type { Asset, Holding } from "../plan/types.ts";
 import type { RuleInput } from "./types.ts";
 
 // Describes what is on an engine now in the terms of the plan, so that the two can be compared.
-
-const isStopped = ({ State }: InspectedContainer): boolean =>
-  ["created", "exited", "dead"].includes(State.Status);
 
 export function assetsOfContainer(container: InspectedContainer): Asset[] {
   const { Name, Mounts, HostConfig, NetworkSettings } = container;
@@ -21,11 +19,8 @@ export function assetsOfContainer(container: InspectedContainer): Asset[] {
       assets.push({ kind: "folder", value: Source, target });
   }
   if (isStopped(container) || HostConfig.NetworkMode === "host") return assets;
-  for (const [port, bindings] of Object.entries(HostConfig.PortBindings ?? {})) {
-    const [, protocol] = port.split("/");
-    for (const { HostIp, HostPort } of bindings ?? [])
-      assets.push({ kind: "host port", value: `${HostPort}/${protocol}`, scope: HostIp });
-  }
+  for (const { address, port, protocol } of portsHeldBy(container))
+    assets.push({ kind: "host port", value: `${port}/${protocol}`, scope: address });
   for (const [network, endpoint] of Object.entries(NetworkSettings.Networks ?? {})) {
     for (const value of [endpoint.IPAddress, endpoint.GlobalIPv6Address]) {
       if (value) assets.push({ kind: "address", value, scope: network });

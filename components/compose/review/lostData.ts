@@ -1,23 +1,15 @@
+import type { KeptData } from "../../internal/state/records/data.ts";
 import { parseMachineId } from "../../internal/util/identity.ts";
 import { formerServicesOf } from "../plan/formerServices.ts";
 import { firstContainerOf, type History, serviceOf } from "../plan/history.ts";
 import type { DataHolders } from "../plan/record.ts";
 
-/** Data of the last update, on a resource that this update replaces. */
-export interface LostData {
-  /** The serial of the replaced VM or disk. */
-  readonly serial: string;
+export interface ServiceData extends Pick<KeptData, "kind" | "what" | "serial"> {
   readonly service: string;
-  readonly what: string;
 }
 
-/** Returns the data that a host loses if `now` are its holders. A project without `hosts` has the host "". */
-export function dataLostOn(
-  host: string,
-  former: DataHolders,
-  now: DataHolders,
-  history: History,
-): LostData[] {
+/** Returns the data of the last update on a host. A project without `hosts` has the host "". */
+export function dataOn(host: string, holders: DataHolders, history: History): ServiceData[] {
   return formerServicesOf(history)
     .filter(({ machine = "" }) => parseMachineId(machine).host === host)
     .flatMap(({ name: service, stores }) => {
@@ -25,11 +17,12 @@ export function dataLostOn(
         ({ source, target }) => ({ kind: "volume", value: `${source} (${target})` }) as const,
       );
       return [...stores, ...anonymous]
-        .filter(({ kind }) => former[kind] !== "" && former[kind] !== now[kind])
+        .filter(({ kind }) => holders[kind] !== "")
         .map(({ kind, value }) => ({
-          serial: former[kind],
+          kind,
+          what: `the ${kind} ${value} of ${service}`,
+          serial: holders[kind],
           service,
-          what: `the ${kind} ${value}`,
         }));
     });
 }
@@ -37,7 +30,7 @@ export function dataLostOn(
 const entryOf = (resource: string, readyId = ""): string => `${resource} ${readyId}`;
 
 /** Returns the value of `lostContainers` for the services that lose data. */
-export function containersLosing(lost: readonly LostData[], history: History): string[] {
+export function containersLosing(lost: readonly ServiceData[], history: History): string[] {
   const services: (string | undefined)[] = lost.map(({ service }) => service);
   return [...history.containers]
     .filter(([resource]) => services.includes(serviceOf(history.record, resource)))

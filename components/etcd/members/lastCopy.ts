@@ -1,60 +1,62 @@
 import * as pulumi from "@pulumi/pulumi";
-import {
-  acceptingCommand,
-  DISCARD_SETTING,
-  isLossAccepted,
-  warnOfStandingAcceptance,
-} from "../../host/access/acceptedLosses.ts";
 import { vmHolderOf } from "../../host/access/vm.ts";
-import type { Host } from "../../host/machines/host.ts";
-import { isLab } from "../../internal/pulumi/commandLines.ts";
+import { guardData, guardsData, recordData } from "../../host/data/guard.ts";
+import { holdVmsWithData } from "../../host/data/heldVms.ts";
+import { type Host, vmOf } from "../../host/machines/host.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import type { KeptData } from "../../internal/state/records/data.ts";
 import type { Cluster } from "../args/validate.ts";
 import { type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
-import { asHostId, copiesIn, isAllDataLost, type RosterSettings } from "./rosterRules.ts";
+import {
+  asHostId,
+  copiesIn,
+  isAllDataLost,
+  type RosterMember,
+  type RosterSettings,
+} from "./rosterRules.ts";
 
-/**
- * Warns in a preview that replaces every copy of the cluster's data. An update starts an empty
- * cluster only if a person has accepted that loss. Labs guard their practice nodes themselves.
- */
+/** Throws if the update replaces every copy of the cluster's data, unless that loss is accepted. */
 export async function guardLastCopy(
   cluster: Cluster,
   settings: pulumi.Input<RosterSettings>,
   token: pulumi.Output<string>,
 ): Promise<void> {
   const { component, name, members, continueFrom } = cluster;
-  const last = await recordedRoster((await valueIfKnown(token)) ?? "", members);
-  if (!last?.mayHaveData) return;
-  const serials = copiesIn(last, continueFrom).map(({ hostId }) => hostId);
-  const declared = await valueIfKnown(settings);
-  const isLost = declared ? isAllDataLost(last, declared) : await isLossPlanned(cluster, last);
-  if (!isLost) return warnOfStandingAcceptance(component, name, serials);
+  // The VM of one member among several may be replaced, so only a sole member's VM is held.
+  const soleVmHost = members.length === 1 && vmOf(members[0]?.host) ? members[0]?.host : undefined;
+  holdVmsWithData(soleVmHost);
 
-  const lines = [`etcd cluster ${name}: ${lossInWords(last, continueFrom)}`];
-  const isAccepted = serials.every((serial) => isLossAccepted(name, serial));
-  if (isAccepted) lines.push(`As ${DISCARD_SETTING} allows, the cluster starts empty`);
-  const mayStartEmpty = isAccepted || isLab();
-  if (!mayStartEmpty) {
-    lines.push(
-      "To keep the data, replace one VM in each update, and let its member join before the next. " +
-        "Otherwise up stops at the new VMs, until you accept an empty cluster:",
-      `  ${acceptingCommand(name, serials)}`,
-    );
+  const last = await recordedRoster((await valueIfKnown(token)) ?? "", members);
+  const declared = await valueIfKnown(settings);
+  if (last?.mayHaveData) {
+    const isLost = declared ? isAllDataLost(last, declared) : await isLossPlanned(cluster, last);
+    const former = dataOf(name, copiesIn(last, continueFrom));
+    const remedy = remedyFor(last, continueFrom);
+    if (guardsData()) await guardData(component, { former, lost: isLost ? former : [], remedy });
+    else if (isLost) await logWarning(`etcd cluster ${name}: all etcd data is lost`, component);
   }
-  const message = forTerminal(lines.join("\n"));
-  if (!mayStartEmpty && !pulumi.runtime.isDryRun()) throw refusal(message, component);
-  await logWarning(message, component);
+  if (!soleVmHost || !guardsData()) return;
+  const data = declared ? dataOf(name, declared.members) : (unknown as KeptData[]);
+  await recordData(component, name, { data: pulumi.output(data) });
 }
 
-function lossInWords(last: RecordedRoster, continueFrom: string): string {
-  const copies = copiesIn(last, continueFrom).map(({ memberName }) => memberName);
-  const others = (last.unjoined ?? []).filter((name) => !copies.includes(name));
-  const fact = `all etcd data is lost with the VMs of ${copies.join(", ")}.`;
-  if (others.length === 0) return fact;
+const dataOf = (name: string, members: readonly RosterMember[]): KeptData[] =>
+  members.map(({ memberName, hostId }) => ({
+    component: name,
+    kind: "folder",
+    what: `the keys of the etcd cluster ${name}`,
+    host: memberName,
+    serial: hostId,
+  }));
+
+function remedyFor(last: RecordedRoster, continueFrom: string): string {
+  const others = (last.unjoined ?? []).filter((name) => name !== continueFrom);
+  const remedy =
+    "To keep the keys, replace one VM in each update, and let its member join before the next.";
+  if (others.length === 0) return remedy;
   return (
-    `${fact} No update has recorded that ${others.join(" or ")} has joined; ` +
+    `${remedy} No update has recorded that ${others.join(" or ")} has joined; ` +
     "if such a member has the data all the same, name that member in continueFrom."
   );
 }

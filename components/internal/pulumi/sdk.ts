@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as outputs from "@pulumi/pulumi/output.js";
 import type { InvokeResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import messages from "@pulumi/pulumi/proto/resource_pb.js";
+import { cached } from "../util/objects.ts";
 import { childUrn, nameIn, typeIn } from "../util/urn.ts";
 import { isProgrammingError } from "../util/userError.ts";
 
@@ -128,6 +129,19 @@ export function perRun<T>(create: () => T): () => T {
     if (!values.has(run)) values.set(run, create());
     return values.get(run) as T;
   };
+}
+
+let sharedProgram: object | undefined;
+
+/** A provider serves one program, although each of its calls has a connection of its own. */
+export function treatCallsAsOneProgram(): void {
+  sharedProgram = {};
+}
+
+/** Like {@link perRun}, but also under Pulumi's mocks, and across the calls of a provider. */
+export function perProgram<T>(create: () => T): () => T {
+  const values = new WeakMap<object, T>();
+  return () => cached(values, sharedProgram ?? pulumi.runtime.getMonitor() ?? values, create);
 }
 
 function callMonitor<Response>(method: string, request: object): Promise<Response> {

@@ -37,3 +37,6 @@ export function unframedBytes(printed: Buffer): Buffer | undefined {
   const to = printed.lastIndexOf(`\n${END}`);
   return from < 0 || to < from ? undefined : printed.subarray(from + BEGIN.length + 1, to);
 }
+
+/** Returns what a script prints for a result, as frame.sh does. */
+export const framed = (result: string): string => `${BEGIN}\n${result}\n${END}`;

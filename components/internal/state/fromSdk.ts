@@ -45,7 +45,7 @@ const byUrn = perRun(async () => new Map((await recordedState()).map((each) => [
  * Looks up a child whose name is its parent's name plus `suffix`. `parents` lists the URNs under
  * which the parent may be recorded.
  */
-async function storedChild(
+export async function storedChild(
   parents: readonly string[],
   type: string,
   suffix: string,

@@ -5,9 +5,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { historyOf } from "../../../components/compose/plan/history.ts";
 import {
   containersLosing,
-  dataLostOn,
+  dataOn,
   withoutLostData,
 } from "../../../components/compose/review/lostData.ts";
+import { isLeftBehind } from "../../../components/host/data/holders.ts";
 import { withoutDependencies } from "../../../components/internal/pulumi/gated.ts";
 import { inPlain } from "../../../components/internal/state/fromExport.ts";
 import type { StoredResource } from "../../../components/internal/state/resource.ts";
@@ -136,12 +137,12 @@ describe("the state that 1.3.0 has recorded for that program", () => {
 
   const FORMER = { volume: "old", folder: "old" };
   for (const [what, former, now, lost] of [
-    ["a new VM", FORMER, { volume: "new", folder: "new" }, ["the volume shop_second"]],
+    ["a new VM", FORMER, { volume: "new", folder: "new" }, ["the volume shop_second of db2"]],
     [
       "a VM that a preview replaces",
       FORMER,
       { volume: "", folder: "" },
-      ["the volume shop_second"],
+      ["the volume shop_second of db2"],
     ],
     ["the same VM", FORMER, FORMER, []],
     ["a new VM with the same storage", FORMER, { volume: "old", folder: "new" }, []],
@@ -150,7 +151,9 @@ describe("the state that 1.3.0 has recorded for that program", () => {
     it(`loses [${lost}] of the Compose project on ${what}`, () => {
       const history = historyIn(state);
       assert.deepEqual(
-        dataLostOn("s2", former, now, history).map(({ what }) => what),
+        dataOn("s2", former, history)
+          .filter((data) => isLeftBehind(data, now))
+          .map(({ what }) => what),
         lost,
       );
     });
@@ -162,7 +165,7 @@ describe("the state that 1.4.0 has recorded for that program, after an accepted 
     const state = decryptedResources(vmsRecording("460204e7"));
     const history = historyIn(state);
     const former = history.record?.vms?.s2 ?? assert.fail("no VM is recorded");
-    const lost = dataLostOn("s2", former, { volume: "new", folder: "new" }, history);
+    const lost = dataOn("s2", former, history);
     const lostContainers = containersLosing(lost, history);
     const expectingVolumes = (resources: readonly StoredResource[]) =>
       [...withoutLostData(historyIn(resources), lostContainers).containers]

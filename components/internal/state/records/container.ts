@@ -39,6 +39,13 @@ export const DigestsRecord = defineRecord({
   fields: { digests: text("DIGESTS") },
 });
 
+/** The step `CONTAINER-ready` of a resource whose default is the health check of its image. */
+export const ImageCheckRecord = defineRecord({
+  step: /-ready$/,
+  isEnvironment: true,
+  fields: { imageCheck: text("IMAGE_CHECK") },
+});
+
 /** The step `PROJECT-record`. compose/plan/record.ts has the shape of `plan`. */
 export const ComposeRecord = defineRecord({
   component: "ComposeProject",

@@ -1,10 +1,10 @@
-import { added, list, text } from "../fields.ts";
+import { list, text } from "../fields.ts";
 import { defineRecord, type ValuesOf } from "../record.ts";
-import { OWNER } from "./script.ts";
+import { FORMER_OWNER, OWNER } from "./script.ts";
 
 export const DockerEngineRecord = defineRecord({
   component: "DockerEngine",
-  fields: { owner: OWNER, formerOwner: added(text("FORMER_OWNER"), "") },
+  fields: { owner: OWNER, formerOwner: FORMER_OWNER },
 });
 
 /** A stack's claim on the port guard of a host. guard.sh describes the variables. */

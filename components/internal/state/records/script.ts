@@ -10,6 +10,18 @@ export const StepIdRecord = defineRecord({ fields: { stepId: text("STEP") } });
 export const OWNER = text("OWNER");
 export const OwnerRecord = defineRecord({ fields: { owner: OWNER } });
 
+/** The owner mark that an object may still have after `pulumi stack rename`, or empty. */
+export const FORMER_OWNER = added(text("FORMER_OWNER"), "");
+
+/** The former owner stays among the variables, or the next update would run the script again. */
+export function formerOwnerOf(
+  owner: string,
+  recorded: { readonly owner: string; readonly formerOwner: string } | undefined,
+): string {
+  if (!recorded) return "";
+  return recorded.owner === owner ? recorded.formerOwner : recorded.owner;
+}
+
 /** The state has all variables in one text, and so cannot show which variables are secret. */
 export const SecretsRecord = defineRecord({ fields: { names: list("dockernet_secrets", " ") } });
 

@@ -2,6 +2,7 @@ import { added, type Field, list, number, optional, text } from "../fields.ts";
 import { defineRecord, type ValuesOf } from "../record.ts";
 import { type StoredResource, stepNameOf } from "../resource.ts";
 import { scriptRunOf } from "../scriptRun.ts";
+import { FORMER_OWNER, OWNER } from "./script.ts";
 
 const component = "SwarmCluster";
 const ADDRESSES = { address: text("ADDRESS"), dataAddress: added(text("DATA_ADDRESS"), undefined) };
@@ -78,6 +79,27 @@ export const SwarmRolesRecord = defineRecord({
 
 /** The step `SWARM-role-of-NODE`, which every node but the first manager has. */
 export const SwarmRoleRecord = defineRecord({ component, fields: { role: text("ROLE") } });
+
+interface StoredSpec {
+  readonly TaskTemplate: {
+    readonly ContainerSpec: {
+      readonly Mounts?: readonly { Type: string; Source?: string; ReadOnly?: boolean }[];
+    };
+  };
+}
+
+/** service.sh describes the variables. */
+export const SwarmServiceRecord = defineRecord({
+  component: "SwarmService",
+  fields: { owner: OWNER, formerOwner: FORMER_OWNER, spec: text("SPEC") },
+  convert: (service) => {
+    const { TaskTemplate }: StoredSpec = JSON.parse(service.spec);
+    const writable = (TaskTemplate.ContainerSpec.Mounts ?? []).filter(({ ReadOnly }) => !ReadOnly);
+    const volumes = writable.flatMap(({ Type, Source }) => (Type === "volume" && Source) || []);
+    return { ...service, volumes };
+  },
+});
+export type SwarmServiceRecord = ValuesOf<typeof SwarmServiceRecord>;
 
 /** Returns the nodes of the last update that are not among the nodes `staying`. */
 export function swarmLeaversIn(

@@ -67,6 +67,12 @@ export function remoteEngineRecordOf({ outputs }: StoredResource): RemoteEngineR
 export const remoteEngineRecordsIn = (state: readonly StoredResource[]): RemoteEngineRecord[] =>
   state.filter(({ type }) => type === REMOTE_ENGINE).map(remoteEngineRecordOf);
 
+/** Returns the serial of the machine behind an issue. A missing token gives a VM a later serial. */
+export function presentSerialOf(issue: Issue, state: readonly StoredResource[]): string {
+  const left = TokenRecord.readAll(state).find(({ issuedToken }) => issuedToken === issue.token);
+  return (left ?? issue).serial;
+}
+
 /** True if the state shows that the cloud has given a machine's id to a later machine. */
 export function isSuperseded(
   id: string,
@@ -74,9 +80,6 @@ export function isSuperseded(
   state: readonly StoredResource[],
 ): boolean {
   const issues = SerialRecord.readAll(state).filter((issue) => issue.id === id);
-  const tokens = TokenRecord.readAll(state);
-  const presentSerials = issues.map(
-    (issue) => (tokens.find(({ issuedToken }) => issuedToken === issue.token) ?? issue).serial,
-  );
+  const presentSerials = issues.map((issue) => presentSerialOf(issue, state));
   return presentSerials.length > 0 && !presentSerials.includes(serial);
 }

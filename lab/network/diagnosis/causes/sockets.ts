@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from "node:net";
+import type { Socket } from "../../../../components/internal/index.ts";
 import {
   type Advice,
   bracketedIpv6,
@@ -13,7 +14,6 @@ import {
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
 import {
   listensOnAddress,
-  type Socket,
   socketsIn,
   socketsOfContainers,
 } from "../../../hosts/listeners.ts";

@@ -5,7 +5,7 @@ import {
   acceptingCommand,
   DISCARD_SETTING,
   isLossAccepted,
-} from "../../../../../components/host/access/acceptedLosses.ts";
+} from "../../../../../components/host/data/acceptedLosses.ts";
 import { recordResources } from "../../../mocks.ts";
 
 describe("the setting that accepts a loss", () => {
@@ -17,20 +17,30 @@ describe("the setting that accepts a loss", () => {
 
   it("covers the machine of an entry of 1.4.0, and no other machine or project", () => {
     store("shop@projects/acme/instances/db");
-    assert.equal(isLossAccepted("shop", "projects/acme/instances/db"), true);
-    assert.equal(isLossAccepted("shop", "0123456789abcdef"), false);
-    assert.equal(isLossAccepted("blog", "projects/acme/instances/db"), false);
+    assert.equal(isLossAccepted({ component: "shop", serial: "projects/acme/instances/db" }), true);
+    assert.equal(isLossAccepted({ component: "shop", serial: "0123456789abcdef" }), false);
+    assert.equal(
+      isLossAccepted({ component: "blog", serial: "projects/acme/instances/db" }),
+      false,
+    );
   });
 
   it("takes any id from the printed command, and drops only the component's earlier entries", () => {
     store("shop@earlier,blog@kept");
     const id = "a,b 'c'";
-    follow(acceptingCommand("shop", [id]));
+    follow(acceptingCommand([{ component: "shop", serial: id }]));
     const accepted = [
-      isLossAccepted("shop", id),
-      isLossAccepted("blog", "kept"),
-      isLossAccepted("shop", "earlier"),
+      isLossAccepted({ component: "shop", serial: id }),
+      isLossAccepted({ component: "blog", serial: "kept" }),
+      isLossAccepted({ component: "shop", serial: "earlier" }),
     ];
     assert.deepEqual(accepted, [true, true, false]);
+  });
+
+  it("keeps the entry for a component's first VM when the loss of its second VM is accepted", () => {
+    const recorded = ["first", "second"].map((serial) => ({ component: "shop", serial }));
+    store("shop@first");
+    follow(acceptingCommand(recorded.slice(1), recorded));
+    assert.deepEqual(recorded.map(isLossAccepted), [true, true]);
   });
 });
