@@ -98,9 +98,8 @@ export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
  * ```ts
  * import { HostScript } from "dockernet";
  *
- * const script = new URL("folder.sh", import.meta.url);
  * const variables = { NAME: "my-web", MODE: "750" };
- * export const path = new HostScript("folder", { script, variables, identity: ["NAME"] }).stdout;
+ * export const path = new HostScript("folder", { script: "folder.sh", variables, identity: ["NAME"] }).stdout;
  * ```
  */
 export class HostScript {

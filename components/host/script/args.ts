@@ -8,10 +8,11 @@ export interface HostScriptArgs {
    */
   readonly host?: Host;
   /**
-   * URL of a .sh file that defines the functions `check`, `up` and `down`, and optionally `holds`
-   * to detect drift. The file may include other files with `. ./FILE`.
+   * A .sh file that defines the functions `check`, `up` and `down`, and optionally `holds` to
+   * detect drift: a path, which may be relative to the program's folder, or a file URL. The file
+   * may include other files with `. ./FILE`.
    */
-  readonly script: URL;
+  readonly script: string | URL;
   /**
    * Shell variables to set for the script. The variables become part of the script's text, so one
    * secret variable makes the whole text secret in the Pulumi state. Drift messages mask the values
@@ -22,7 +23,8 @@ export interface HostScriptArgs {
   /**
    * Names of the variables that identify the object that the script creates. If one of these
    * variables or the host's address changes, `down` removes the old object before `up` creates the
-   * new object. A change of any other variable, or of the script, only runs `up` again.
+   * new object. A change of any other variable, or of the script, only runs `up` again. A new
+   * resource is refused if it has the identity of a resource that the update deletes.
    * @default - none
    */
   readonly identity?: readonly string[];

@@ -1,6 +1,7 @@
+import { pathToFileURL } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
-import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import {
   assignments,
   LOCAL_PREAMBLE,
@@ -29,6 +30,7 @@ const LOCAL: Host = { kind: "local" };
 export interface Step {
   readonly args: HostScriptArgs;
   readonly host: Host;
+  readonly script: URL;
   /** The name that the Pulumi program gave to the `HostScript`. */
   readonly name: string;
   readonly resourceName: string;
@@ -59,13 +61,14 @@ export function describeStep(
 ): Step {
   const { host = LOCAL } = args;
   const resourceName = resourceNameOf(name, host);
-  const text = readScript(args.script);
+  const script = typeof args.script === "string" ? pathToFileURL(args.script) : args.script;
+  const text = readOrRefuse(name, script, parent);
   const holder = holderOf(host, args.isOutsideEngine);
   const lastRun = lastRunOf(name, host, parent);
   const given: Variables = {
     ...args.variables,
     ...vmVariables(host, holder),
-    ...builtInVariables(name, args),
+    ...builtInVariables(name, script, args.expected),
   };
   const variables = withSecretNames(given, args.secretOutput === true, lastRun);
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
@@ -76,7 +79,7 @@ export function describeStep(
   // message repeats the command line.
   const stdin = pulumi.all(variables).apply((values) => {
     const identity = (args.identity ?? []).map((each) => values[each]);
-    const object = [stepIdOf(name, args.script), resourceName, identity];
+    const object = [stepIdOf(name, script), resourceName, identity];
     const run = [assignments(values), code];
     const receipt = keepsReceipt && receiptVariables(object, run, owner);
     return `${assignments({ ...values, ...receipt })}\n${code}`;
@@ -85,6 +88,7 @@ export function describeStep(
   return {
     args,
     host,
+    script,
     name,
     resourceName,
     variables,
@@ -96,6 +100,14 @@ export function describeStep(
     holder,
     whereabouts: lastRun.then((last) => whereaboutsOf(host, holder, last)),
   };
+}
+
+function readOrRefuse(name: string, script: URL, parent: pulumi.Resource | undefined): string {
+  try {
+    return readScript(script);
+  } catch (error) {
+    throw refusal(`cannot read the script of ${name}: ${(error as Error).message}`, parent);
+  }
 }
 
 /** A script on the workstation that has no probe only computes a value, as far as we can tell. */
@@ -114,7 +126,7 @@ export function stepIdOf(name: string, script: URL): string {
   return shortHash(pulumi.getProject(), pulumi.getStack(), fileName, name);
 }
 
-const builtInVariables = (name: string, { script, expected }: HostScriptArgs): Variables => ({
+const builtInVariables = (name: string, script: URL, expected: string | undefined): Variables => ({
   ...StepIdRecord.write({ stepId: stepIdOf(name, script) }),
   ...(expected !== undefined && { EXPECTED: expected }),
 });

@@ -145,6 +145,27 @@ describe("HostScript, run locally and over SSH", function () {
     await journalled();
   });
 
+  it("refuses another resource name for the same object, and keeps the object with the advised alias", async () => {
+    const renamed =
+      (aliases: string[]): PulumiFn =>
+      async () => {
+        const variables = { FILE: secret(two), TEXT: "mended", JOURNAL: journal };
+        const args = { script: SCRIPT, variables, identity: ["FILE"] };
+        new HostScript("here", args);
+        const host = { kind: "ssh", connection: server.connection } as const;
+        new HostScript("yonder", { ...args, host }, { aliases });
+      };
+    const refusal = await messageOf(stack.preview({ program: renamed([]) }));
+    await assert.rejects(stack.up({ program: renamed([]) }));
+    const [, alias = assert.fail(refusal)] = /aliases: \["(.*)"\]/.exec(refusal) ?? [];
+    await stack.up({ program: renamed([alias]) });
+    assert.equal(await both("cat", two), "mended");
+    await unchanged({ stack }, { program: renamed([alias]) });
+    await stack.destroy();
+    await stack.up({ program: file(two, "mended") });
+    await both("rm", journal);
+  });
+
   it("runs `down` successfully when the script's file is already deleted", async () => {
     await both("rm", two);
     await stack.destroy();

@@ -28,6 +28,7 @@ describe("masking secrets in a drift probe's message", () => {
     const stdin = `${assignments({ NAME: "db", SECRET })}\n${withVerbs(`holds() { ${holds}; }`)}`;
     const { answer } = await assessDrift({
       host: { kind: "local" },
+      script: new URL(import.meta.url),
       args: { script: new URL(import.meta.url), secretOutput: true },
       variables: { NAME: "db", SECRET: pulumi.secret(SECRET) },
       lastRun: Promise.resolve(
