@@ -1,5 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { holdVmsWithData } from "../host/data/heldVms.ts";
+import { engineHostOf } from "../host/engine/engineShell.ts";
+import { optionsOnHost } from "../host/optionsOnHost.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../internal/pulumi/commandProvider.ts";
 import { gated } from "../internal/pulumi/gated.ts";
@@ -17,9 +20,10 @@ import {
   FORMER_TYPES,
 } from "./declare/context.ts";
 import { reportGoneHost } from "./declare/goneHost.ts";
+import { withImageCheck } from "./declare/imageCheck.ts";
 import { addressOf, hostPortsOf } from "./declare/outputs.ts";
+import { checkPlace, type Place } from "./declare/place.ts";
 import type { Outcome } from "./declare/release.ts";
-import { warnIfVolumesEndWithVm } from "./declare/replacedVm.ts";
 import { declareContainer } from "./declare/resource.ts";
 import { keepVolumes, pullImage } from "./declare/volumes.ts";
 import { succeeded } from "./watch/job.ts";
@@ -39,8 +43,9 @@ export type { ContainerArgs, Publish };
  * container. For a whole Compose file use {@link ComposeProject}.
  *
  * Every change to the container is a Pulumi step that the preview lists
- * (docs/internals/container.md). If the container was disconnected from a network, `up` reconnects
- * the container.
+ * (docs/internals/container.md). `up` starts a stopped container, and reconnects a container that
+ * has lost a network. A preview refuses a published port that is taken, and a move to another
+ * machine without the container's data (docs/guides/data-on-hosts.md).
  *
  * All outputs are known once the container is ready. A container is ready when its health check
  * passes or, if it has no health check, when it has stayed up for 3 seconds. If the container never
@@ -84,6 +89,11 @@ export class Container extends pulumi.ComponentResource {
    */
   readonly started: Promise<docker.Container>;
   /**
+   * Rejects if the container must not go to its engine, as when its data would stay behind.
+   * @internal
+   */
+  readonly place: Promise<Place>;
+  /**
    * Waits until the container is ready, and rejects if the container has failed.
    * @internal
    */
@@ -97,13 +107,15 @@ export class Container extends pulumi.ComponentResource {
   }
 
   constructor(name: string, args: ContainerArgs, opts?: pulumi.ComponentResourceOptions) {
+    const placed = optionsOnHost(args.host, opts);
     super(
       "dockernet:index:Container",
       name,
       {},
-      componentOptions(opts, FORMER_TYPES, CONTAINER_TYPE),
+      componentOptions(placed, FORMER_TYPES, CONTAINER_TYPE),
     );
     ensureCommandProvider(this, name);
+    holdVmsWithData(engineHostOf(this));
 
     const inputs = containerInputs(this, args);
     const life = args.life ?? lifeFromArguments(args);
@@ -111,9 +123,12 @@ export class Container extends pulumi.ComponentResource {
     const announcedStart = new Promise<docker.Container>((resolve) => {
       announceStart = resolve;
     });
+    const surveyed = containerContextOf({ component: this, name, inputs, life, opts: placed });
+    this.place = surveyed.then((context) => checkPlace(context, args));
     const children = declareChildrenAsync(this, async () => {
-      const context = await containerContextOf({ component: this, name, inputs, life, opts });
-      return declareSteps(context, args, announceStart);
+      const place = await this.place;
+      const context = await withImageCheck(await surveyed, args);
+      return declareSteps(context, args, place, announceStart);
     });
 
     this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
@@ -125,7 +140,7 @@ export class Container extends pulumi.ComponentResource {
     this.outcome = async () => {
       const { context, start, former, id, recheck } = await children;
       await valueIfKnown(id);
-      const { engine, old } = context;
+      const { engine, old, life } = context;
       const isStarted = !start.wasReady;
       const outputSince = async (time: number): Promise<string> => {
         const ageSec = Math.ceil((Date.now() - time) / 1000);
@@ -173,18 +188,17 @@ export class Container extends pulumi.ComponentResource {
 async function declareSteps(
   context: ContainerContext,
   args: ContainerArgs,
+  place: Place,
   announceStart: (container: docker.Container) => void,
 ) {
-  // A Compose project guards the data of all its containers.
-  if (!args.release) await warnIfVolumesEndWithVm(context);
   await pullImage(context);
-  const volumes = await keepVolumes(context, args);
+  const volumes = await keepVolumes(context, args, place);
   const wasDisconnected = await reconnect(context, args.restartOnReconnect);
   await warnIfPruned(context);
   const former = await formerRunOf(context, args);
   const declared = await declareContainer(context, args, volumes, former);
   await reportGoneHost(context, declared.container);
-  await refuseMissing(context, declared.container);
+  await refuseMissing(context, declared.container, place);
   const start = await restartIfNeeded(context, args, declared, former);
   announceStart(declared.container);
   await removeHolder(context, volumes.record);

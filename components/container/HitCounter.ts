@@ -1,21 +1,38 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Host, SshHost } from "../host/machines/host.ts";
+import { optionsOnHost } from "../host/optionsOnHost.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
-import { valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { gated } from "../internal/pulumi/gated.ts";
+import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { LAB_CONTAINER_DEFAULTS } from "./args/labDefaults.ts";
 import { Container, type Publish } from "./Container.ts";
+import { defaultNames } from "./hit-counter/names.ts";
 import { REDIS, WEB } from "./hit-counter/services.ts";
 import { dataVolume } from "./volume/dataVolume.ts";
 
 export interface HitCounterArgs {
+  /**
+   * The host of the web container, as for a {@link Container}.
+   * @default - the engine of the component's provider
+   */
+  readonly host?: Host;
+  /**
+   * The host of the redis container and its volume. Another host than `host` needs an overlay as
+   * `network`.
+   * @default - `host`
+   */
+  readonly redisHost?: SshHost;
   /** Name of the user-defined network for both containers. */
   readonly network: pulumi.Input<string>;
-  /** Ids of the images for the redis container and the web container. */
+  /** The images of the redis container and the web container, as for a {@link Container}. */
   readonly images: { readonly redis: pulumi.Input<string>; readonly web: pulumi.Input<string> };
   /**
    * Names on the engine of the two containers, and of the volume that stores the hit count. The
    * update fails if the engine already has a volume of that name from another owner.
+   * @default - `PROJECT-STACK-NAME`, with `-redis` and `-web` for the containers. A deployed counter
+   * keeps the names that it has
    */
-  readonly names: {
+  readonly names?: {
     readonly redis: pulumi.Input<string>;
     readonly web: pulumi.Input<string>;
     readonly volume: pulumi.Input<string>;
@@ -37,7 +54,7 @@ export interface HitCounterArgs {
    */
   readonly addresses?: { readonly redis?: string; readonly web?: string };
   /**
-   * If set, the web container runs on a different engine than the redis container.
+   * The place of the web container in a lab, which has its own connections to the engines.
    * @internal
    */
   readonly acrossHosts?: {
@@ -68,8 +85,7 @@ export interface HitCounterArgs {
  * const { networkName: network } = new BridgeNetwork("net", { networkName: "hits", subnet: "172.30.6.0/24" });
  * const redis = new ServiceImage("redis", { source: { reference: "redis:7.2-alpine" } }).imageId;
  * const web = new ServiceImage("web", { source: packagedImage("web") }).imageId;
- * const names = { redis: "hits-redis", web: "hits-web", volume: "hits" };
- * new HitCounter("hits", { network, images: { redis, web }, names, publish: { port: 5000 } });
+ * new HitCounter("hits", { network, images: { redis, web }, publish: { port: 5000 } });
  * ```
  */
 export class HitCounter extends pulumi.ComponentResource {
@@ -82,24 +98,29 @@ export class HitCounter extends pulumi.ComponentResource {
   readonly web: Container;
 
   constructor(name: string, args: HitCounterArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:HitCounter", name, {}, componentOptions(opts));
-    const { network, labels, acrossHosts } = args;
+    const placed = optionsOnHost(args.redisHost ?? args.host, opts);
+    super("dockernet:index:HitCounter", name, {}, componentOptions(placed));
+    const { network, labels } = args;
+    const names = args.names ?? defaultNames(this, name);
+    const webOptions = args.acrossHosts?.webOptions ?? optionsOnOtherHost(this, args, opts);
 
+    // Pulumi deletes the volume when the volume moves, so the container's guard must come first.
+    const isAccepted = Promise.resolve().then(() => this.redis.place.then(Boolean));
     const hits = dataVolume(
       this,
       `${name}-hits`,
       {
-        volumeName: args.names.volume,
-        containerName: args.names.redis,
+        volumeName: gated(names.volume, isAccepted),
+        containerName: names.redis,
         labels,
         source: { resource: name, argument: "names.volume" },
       },
-      opts,
+      placed,
     );
     this.redis = new Container(
       `${name}-redis`,
       {
-        containerName: args.names.redis,
+        containerName: names.redis,
         aliases: [REDIS.host],
         image: args.images.redis,
         network,
@@ -111,12 +132,12 @@ export class HitCounter extends pulumi.ComponentResource {
         labels,
         ...LAB_CONTAINER_DEFAULTS,
       },
-      childOptions(opts, { parent: this, dependsOn: acrossHosts?.redisAfter }),
+      childOptions(placed, { parent: this, dependsOn: args.acrossHosts?.redisAfter }),
     );
     this.web = new Container(
       name,
       {
-        containerName: args.names.web,
+        containerName: names.web,
         aliases: ["web"],
         image: args.images.web,
         network,
@@ -124,19 +145,30 @@ export class HitCounter extends pulumi.ComponentResource {
         publish: args.publish && { ...args.publish, containerPort: WEB.port },
         healthcheck: WEB.healthcheck,
         environment: WEB.environment,
-        labels: acrossHosts?.webLabels ?? labels,
+        labels: args.acrossHosts?.webLabels ?? labels,
         ...LAB_CONTAINER_DEFAULTS,
       },
-      acrossHosts
-        ? pulumi.mergeOptions(acrossHosts.webOptions, {
+      webOptions
+        ? pulumi.mergeOptions(webOptions, {
             parent: this,
             dependsOn: onceReady(this.redis),
           })
-        : childOptions(opts, { parent: this, dependsOn: this.redis }),
+        : childOptions(placed, { parent: this, dependsOn: this.redis }),
     );
 
     this.registerOutputs({ redisName: this.redis.containerName, webName: this.web.containerName });
   }
+}
+
+/** Returns the options of the web container, if that container is on another host than redis. */
+function optionsOnOtherHost(
+  counter: HitCounter,
+  { host, redisHost }: HitCounterArgs,
+  opts: pulumi.ComponentResourceOptions | undefined,
+): pulumi.ComponentResourceOptions | undefined {
+  if (!redisHost || redisHost === host) return undefined;
+  if (host?.kind !== "ssh") throw refusal("redisHost needs a host of kind ssh as host", counter);
+  return optionsOnHost(host, childOptions(opts, {}));
 }
 
 /**

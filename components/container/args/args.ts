@@ -1,5 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import type { Host } from "../../host/machines/host.ts";
 import type { AnonymousVolume } from "../../internal/state/records/container.ts";
 import type { ReleaseRole } from "../declare/release.ts";
 import type { Life } from "../watch/life.ts";
@@ -18,6 +19,12 @@ import type {
 } from "./parts.ts";
 
 export interface ContainerArgs extends Limits {
+  /**
+   * The host whose engine gets the container. The package declares one connection for each host, which
+   * waits for that host's {@link DockerEngine}.
+   * @default - the engine of the component's provider
+   */
+  readonly host?: Host;
   /** The container's name on the engine. */
   readonly containerName: pulumi.Input<string>;
   /**
@@ -84,7 +91,8 @@ export interface ContainerArgs extends Limits {
    * The container's health check: a command that exits 0 when the container is ready. The command
    * runs with `sh -c` inside the container, every second until it passes, then twice a minute. For
    * other timings, or an image without a shell, pass a {@link Healthcheck}.
-   * @default - the container is ready when it has stayed up for 3 seconds
+   * @default - the health check of the image; without such a check, the container is ready when it
+   * has stayed up for 3 seconds
    */
   readonly healthcheck?: pulumi.Input<string> | Healthcheck;
   /**
@@ -94,9 +102,9 @@ export interface ContainerArgs extends Limits {
    */
   readonly probeTimeoutSec?: number;
   /**
-   * True if the container is ready when the health check of its image (`HEALTHCHECK`) passes.
-   * Without this argument or a `healthcheck`, the image's health check is overridden.
-   * @default false
+   * True if the image must have a health check (`HEALTHCHECK`), and false to switch that check off.
+   * @default - the image's check counts if the image has a check. A resource that was deployed with
+   * the check switched off keeps it off
    */
   readonly imageHealthcheck?: boolean;
   /**
@@ -135,6 +143,11 @@ export interface ContainerArgs extends Limits {
    * @internal
    */
   readonly keptVolumeNotice?: (volume: AnonymousVolume) => string;
+  /**
+   * The name of the container's `ComposeProject`, under which a loss of data is accepted.
+   * @internal
+   */
+  readonly project?: string;
   /**
    * Coordinates the container with the other containers of its Compose project.
    * @internal

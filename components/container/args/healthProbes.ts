@@ -2,6 +2,9 @@ import type * as pulumi from "@pulumi/pulumi";
 import { quote } from "../../internal/util/quote.ts";
 import type { Healthcheck } from "./parts.ts";
 
+/** Switches the health check of an image off. */
+export const NO_HEALTHCHECK = { tests: ["NONE"] };
+
 /**
  * A marker file that exists after a health probe has passed. The marker does not survive a restart,
  * because each start of a container gets a new /dev/shm.

@@ -13,7 +13,7 @@ import { wholeNumberProblem } from "../../internal/util/numbers.ts";
 import type { ContainerArgs } from "./args.ts";
 import { deviceInputs } from "./devices.ts";
 import { readEnvFile } from "./envFile.ts";
-import { healthcheckProblem, healthProbe } from "./healthProbes.ts";
+import { healthcheckProblem, healthProbe, NO_HEALTHCHECK } from "./healthProbes.ts";
 import { portCountProblem } from "./limits.ts";
 import { normalizeContainerPath } from "./mounts.ts";
 import {
@@ -316,7 +316,7 @@ function healthcheckOf(
 ): docker.ContainerArgs["healthcheck"] {
   const { healthcheck, imageHealthcheck, stayUpSec, probeTimeoutSec = PROBE_SEC } = args;
   if (healthcheck === undefined)
-    return imageHealthcheck || stayUpSec === 0 ? undefined : { tests: ["NONE"] };
+    return imageHealthcheck === false && stayUpSec !== 0 ? NO_HEALTHCHECK : undefined;
   return checked(component, healthcheck, healthcheckProblem).apply((known) =>
     typeof known === "string" ? healthProbe(known, probeTimeoutSec) : known,
   );

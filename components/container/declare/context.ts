@@ -43,6 +43,8 @@ export interface ContainerContext {
   readonly engine: Engine | undefined;
   /** The component's container as recorded in the Pulumi state when this run began. */
   readonly old: RecordedContainer | undefined;
+  /** True if the image's health check counts whenever the arguments do not say otherwise. */
+  readonly honoursImageCheck?: boolean;
   /**
    * True if dockernet has ever reconnected or restarted the container with docker commands,
    * bypassing the provider. Such a repair may have changed the container's address.

@@ -2,8 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { type Storage, StorageRecord } from "../../internal/state/records/container.ts";
-import { isAnonymous, type Mounts } from "../args/mounts.ts";
+import { StorageRecord } from "../../internal/state/records/container.ts";
+import { storageOf } from "../args/mounts.ts";
 import { renamedStackProblem } from "../volume/renamedStack.ts";
 import type { ContainerContext } from "./context.ts";
 import { recordedStep } from "./steps.ts";
@@ -34,18 +34,4 @@ export async function guardAgainstRename(
     (known): Record<string, string> =>
       known.length === 0 ? {} : StorageRecord.format({ owner, storage: known }),
   );
-}
-
-function storageOf({ volumes, mounts }: Mounts): Storage[] {
-  const storage: Storage[] = [];
-  for (const { volumeName, hostPath, readOnly } of volumes ?? []) {
-    if (volumeName) storage.push({ kind: "volume", value: volumeName });
-    if (hostPath && !readOnly) storage.push({ kind: "folder", value: hostPath });
-  }
-  for (const { type, source, readOnly } of mounts ?? []) {
-    if (!source || isAnonymous(source)) continue;
-    if (type === "volume") storage.push({ kind: "volume", value: source });
-    if (type === "bind" && !readOnly) storage.push({ kind: "folder", value: source });
-  }
-  return storage;
 }

@@ -9,6 +9,7 @@ import type { FormerRun } from "../watch/stopped.ts";
 import { type ChangeDetection, MISREAD_INPUTS } from "./changes.ts";
 import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
+import { takenPortProblem } from "./takenPorts.ts";
 import {
   missingMountProblem,
   plainContainerProblem,
@@ -29,7 +30,11 @@ export async function declareContainer(
   const takeOver = await takeOverPhaseOf(context);
   const isUpgrade = await isFromEarlierRelease(context);
   if (!takeOver) await warnIfLacksKill(context);
-  const problem = volumes.problem ?? outOfTurn ?? (await creationProblem(context, takeOver));
+  const problem =
+    volumes.problem ??
+    outOfTurn ??
+    (await creationProblem(context, takeOver)) ??
+    (await takenPortProblem(context));
   const refusal = veto(`${name} can be created`, problem);
 
   const options = optionsOf(context, volumes, takeOver);

@@ -19,6 +19,7 @@ import {
 } from "../args/mounts.ts";
 import { existingAnonymousVolumes } from "./adoption.ts";
 import type { ContainerContext } from "./context.ts";
+import type { Place } from "./place.ts";
 import { guardAgainstRename } from "./renamedStack.ts";
 import { declareContainerStep, recordedStep } from "./steps.ts";
 import { takeOverPhaseOf } from "./takeOver.ts";
@@ -69,15 +70,16 @@ export async function pullImage(context: ContainerContext): Promise<void> {
 }
 
 /**
- * Declares the step `volumes`, which only records the names of the container's anonymous volumes in
- * the Pulumi state. The engine creates each volume when the volume is first mounted.
+ * Declares the step `volumes`, which only records the names of the container's anonymous volumes,
+ * and where its data is. The engine creates each volume when the volume is first mounted.
  */
 export async function keepVolumes(
   context: ContainerContext,
   { keptVolumeNotice: noticeOf, release }: ContainerArgs,
+  place: Place,
 ): Promise<KeptVolumes> {
   const { inputs } = context;
-  if (inputs.removeVolumes) return { all: [] };
+  if (inputs.removeVolumes) return { all: [], record: await recordNamedData(context, place) };
   // A Compose project guards the data of all its containers.
   const ownership = release ? undefined : await guardAgainstRename(context);
   const last = VolumesRecord.read(await recordedStep(context, "volumes"))?.anonymous;
@@ -120,12 +122,25 @@ export async function keepVolumes(
   );
   if (wanted) await warnOfUnmounted(context, all, wanted);
   const notice = noticeOf && allIfKnown.apply((volumes) => printCommand(volumes.map(noticeOf)));
-  const variables = VolumesRecord.write({ anonymous: allIfKnown });
+  const variables = {
+    ...VolumesRecord.write({ anonymous: allIfKnown }),
+    ...(await place.recordOf?.(await valueIfKnown(allIfKnown))),
+  };
   const record = declareContainerStep(context, "volumes", local.Command, {
     environment: ownership?.apply((storage) => ({ ...variables, ...storage })) ?? variables,
     delete: notice as pulumi.Output<string> | undefined,
   });
   return { all: allIfKnown, found, problem, record };
+}
+
+/** A container whose anonymous volumes are removed needs the step only for its other data. */
+async function recordNamedData(
+  context: ContainerContext,
+  place: Place,
+): Promise<pulumi.Resource | undefined> {
+  const environment = (await place.recordOf?.([])) ?? {};
+  if (Object.keys(environment).length === 0) return undefined;
+  return declareContainerStep(context, "volumes", local.Command, { environment });
 }
 
 const printCommand = (lines: readonly string[]): string | undefined =>

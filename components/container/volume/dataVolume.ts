@@ -23,7 +23,7 @@ import { OwnerRecord } from "../../internal/state/records/script.ts";
 import { ownerInLabels } from "../../internal/util/identity.ts";
 import { type NameArgument, renamedStackProblem, type StorageChange } from "./renamedStack.ts";
 
-const VOLUME_TYPE = "docker:index/volume:Volume";
+export const VOLUME_TYPE = "docker:index/volume:Volume";
 const FREE = new URL("free.sh", import.meta.url);
 
 export interface DataVolumeArgs {

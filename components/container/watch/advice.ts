@@ -45,15 +45,21 @@ function hintFor(
   }
   if (
     /executable file not found|sh: no such file/.test(probe?.Output ?? "") &&
-    !args.imageHealthcheck
+    args.healthcheck !== undefined
   ) {
     return [
       "the image lacks the probe's program.",
       'Without a shell, use `healthcheck: { tests: ["CMD", …] }`.',
     ];
   }
+  if (probe && !hasHealthcheck && args.imageHealthcheck === undefined) {
+    return [
+      "the image's own health check fails.",
+      "If that check does not suit this container, pass a `healthcheck`, or set `imageHealthcheck: false`.",
+    ];
+  }
   if (probe) return undefined;
-  return hasHealthcheck
+  return hasHealthcheck || State.Health
     ? ["no health probe has finished yet.", "Raise `healthTimeoutSec`."]
     : ["`healthTimeoutSec` is shorter than `stayUpSec`."];
 }

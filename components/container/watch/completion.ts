@@ -118,7 +118,7 @@ function labelsOf(
 const failedJobId = (
   { life, old }: ContainerContext,
   { job }: ContainerArgs,
-): string | undefined => (life.isRevived && job && old?.exitCode ? old.id : undefined);
+): string | undefined => (life.rerunsFailedJob && job && old?.exitCode ? old.id : undefined);
 
 /**
  * The dockernet release at commit 42bc41b stored a different `replacementTrigger`, which would

@@ -32,7 +32,7 @@ export function succeeded(
       await warnOfOptionalFailure(problem, component);
       return id;
     }
-    const rerun = life.isRevived ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
+    const rerun = life.rerunsFailedJob ? "pulumi up" : `pulumi up --replace ${quote(urn)}`;
     const report = afterCause(await args.release?.networkCause(), problem);
     throw refusal(`${report}\nFix the cause, then run the job again: ${rerun}`, component);
   });

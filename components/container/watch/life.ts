@@ -10,8 +10,8 @@ export interface Life {
   readonly healthcheck: "required" | "optional" | "ignored";
   /** True if no time limit applies until the engine has a first result of the health check. */
   readonly awaitsFirstResult?: boolean;
-  /** True if an update starts a container that has stopped, and runs a failed job again. */
-  readonly isRevived?: boolean;
+  /** True if an update runs a failed job again. */
+  readonly rerunsFailedJob?: boolean;
   /** True if a failure of the container is only a warning. */
   readonly isOptional?: boolean;
   /** True if other containers start after this container. */

@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { wrongEngineRefusal } from "../../host/engine/otherEngines.ts";
 import { probesOn, reportDrift } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { veto } from "../../internal/pulumi/veto.ts";
@@ -9,6 +10,7 @@ import {
   inspectRecordedContainer,
   reportUnchecked,
 } from "../declare/context.ts";
+import type { Place } from "../declare/place.ts";
 import { declareContainerStep } from "../declare/steps.ts";
 
 // Handles a container that was removed outside Pulumi, for example by `docker system prune`. The
@@ -60,9 +62,17 @@ export async function warnIfPruned(context: ContainerContext): Promise<void> {
 export async function refuseMissing(
   context: ContainerContext,
   container: docker.Container,
+  { formerEngine }: Place,
 ): Promise<void> {
-  const { old, name, component } = context;
-  if (!old || (await valueIfKnown(container.id)) !== old.id || !(await isGone(context))) return;
+  const { old, name, component, engine } = context;
+  if (!old || (await valueIfKnown(container.id)) !== old.id) return;
+  // The options of a host with `storage` do not make Pulumi replace a container that moves there.
+  if (formerEngine)
+    throw wrongEngineRefusal(
+      { component, engine, what: `the container ${old.name}` },
+      formerEngine,
+    );
+  if (!(await isGone(context))) return;
   const reason = `container ${old.name} is gone; pulumi up --refresh creates it again`;
   await reportDrift(reason, component);
   // Do not fail a preview for a missing container, so that the preview can show all other drift

@@ -2,7 +2,7 @@ import { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { veto } from "../../internal/pulumi/veto.ts";
-import { DigestsRecord } from "../../internal/state/records/container.ts";
+import { DigestsRecord, ImageCheckRecord } from "../../internal/state/records/container.ts";
 import type { ContainerArgs } from "../args/args.ts";
 import type { ContainerContext } from "../declare/context.ts";
 import type { DeclaredContainer } from "../declare/resource.ts";
@@ -32,10 +32,14 @@ export async function becomeReady(
   // With the count, a restarted service counts as ready only once it has become ready again.
   const readyRun = restartCount === 0 ? [container.id] : [container.id, restartCount];
 
+  const record = {
+    ...(isOld && unlabelled && DigestsRecord.write({ digests: unlabelled })),
+    ...(context.honoursImageCheck && ImageCheckRecord.write({ imageCheck: "default" })),
+  };
   // The step has no command, so an update also drops the `docker stop` that an old state may have
   // as the step's delete command.
   const inputs = {
-    environment: isOld && unlabelled ? DigestsRecord.write({ digests: unlabelled }) : undefined,
+    environment: Object.keys(record).length > 0 ? record : undefined,
     triggers: isTolerated ? ["not ready"] : readyRun,
   };
   const ready = declareContainerStep(context, "ready", local.Command, inputs, {

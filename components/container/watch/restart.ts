@@ -19,7 +19,7 @@ export interface Start {
   readonly isOld: boolean;
   /** True if an earlier update has seen the container become ready after this start. */
   readonly wasReady: boolean;
-  /** How often the step `restart` has run. Zero for a container that is not revived. */
+  /** How often the step `restart` has run. */
   readonly restartCount: number;
 }
 
@@ -36,17 +36,16 @@ export async function restartIfNeeded(
   { container, isUpgrade, isTakenOver }: DeclaredContainer,
   former: FormerRun | undefined,
 ): Promise<Start> {
-  const { isRevived } = context.life;
   const id = await valueIfKnown(container.id);
   const isOld = Boolean(id) && (isTakenOver || id === context.old?.id);
   const [readyId, readyCount = 0] = (await recordedStep(context, "ready"))?.triggers ?? [];
-  const earlierCount = isRevived ? runCountOf(await recordedStep(context, "restart")) : 0;
+  const earlierCount = runCountOf(await recordedStep(context, "restart"));
   const isRecordedAsReady = readyId === id && readyCount === earlierCount;
   const wasReady = isOld && (isUpgrade || isTakenOver || isRecordedAsReady);
 
   const commands: string[] = [];
   if (id && isOld && !args.job && !former?.isFinished) {
-    const drift = former && isRevived && (await serviceDrift(context, former));
+    const drift = former && (await serviceDrift(context, former));
     if (drift) {
       await reportDrift(`container ${context.old?.name}: ${drift}`, context.component);
       // After a refresh, the provider has already started an exited container.
@@ -62,7 +61,7 @@ export async function restartIfNeeded(
   await runRepairStep(context, "restart", commands, container);
   if (!id || commands.length === 0) return { id, isOld, wasReady, restartCount: earlierCount };
   restartedIds().add(id);
-  return { id, isOld, wasReady: false, restartCount: isRevived ? earlierCount + 1 : 0 };
+  return { id, isOld, wasReady: false, restartCount: earlierCount + 1 };
 }
 
 const describeState = ({ State: { Status, ExitCode } }: InspectedContainer): string =>
@@ -73,13 +72,13 @@ async function serviceDrift(
   { engine }: ContainerContext,
   { found, verdict }: FormerRun,
 ): Promise<string | undefined> {
-  if (isDown(verdict)) return `the service ${describeState(found)}`;
+  if (isDown(verdict)) return `the container ${describeState(found)}`;
   // Each start gives a container new namespaces, while a sidecar stays in the old namespaces.
   for (const id of joinedContainerIds(found)) {
     const owner = engine && (await inspectRecordedContainer(engine, id).catch(() => undefined));
     const isNewer = owner && Date.parse(owner.State.StartedAt) > Date.parse(found.State.StartedAt);
     if (isNewer || restartedIds().has(id))
-      return "the service shares a namespace of a container that has been restarted";
+      return "the container shares a namespace of a container that has been restarted";
   }
   return undefined;
 }
@@ -99,25 +98,13 @@ async function isStillFailing({ engine }: ContainerContext, id: string): Promise
   return hasJustCrashed(found) || hasFailedProbe;
 }
 
-/** Warns about a container that this update leaves alone, although the container is not working. */
-async function warnIfUnwell(
-  { engine, component }: ContainerContext,
-  { found, verdict }: FormerRun,
-): Promise<void> {
+/** Warns about a running container that this update leaves alone, although it is not working. */
+async function warnIfUnwell({ component }: ContainerContext, { found }: FormerRun): Promise<void> {
   const name = found.Name.slice(1);
-  const warn = (text: string) => logWarning(`container ${name} ${text}`, component);
-  const logs = `see docker logs ${quoteIfNeeded(name)}`;
-  const { Status, Health } = found.State;
-  if (verdict === "completed") return;
-  if (Status === "exited") {
-    const now = await engine?.inspect(found.Id).catch(() => undefined);
-    if (now?.State.Status !== "running")
-      await warn(`${describeState(found)}; pulumi up --refresh starts it again`);
-  } else if (isDown(verdict)) {
-    await warn(`${describeState(found)}; ${logs}`);
-  } else if (Health?.Status === "unhealthy") {
-    await warn(`fails its health check; ${logs}`);
-  } else if (Health?.Status !== "healthy" && hasJustCrashed(found)) {
-    await warn(`has just been restarted after a crash; ${logs}`);
-  }
+  const warn = (text: string) =>
+    logWarning(`container ${name} ${text}; see docker logs ${quoteIfNeeded(name)}`, component);
+  const { Health } = found.State;
+  if (Health?.Status === "unhealthy") await warn("fails its health check");
+  else if (Health?.Status !== "healthy" && hasJustCrashed(found))
+    await warn("has just been restarted after a crash");
 }

@@ -31,7 +31,7 @@ export async function formerRunOf(
   );
   if (!found) return undefined;
   const verdict = judgeAtAGlance(life, found);
-  if (verdict !== "completed" || !life.isRevived) return { found, verdict, isFinished: false };
+  if (verdict !== "completed") return { found, verdict, isFinished: false };
   try {
     const isStopped = await wasStopped(life, found, engine);
     return { found, verdict: judgeAtAGlance(life, found, isStopped), isFinished: !isStopped };

@@ -30,7 +30,11 @@ export function lifeFromArguments(args: ContainerArgs): Life {
   if (args.job) return { kind: "job", healthcheck: "ignored" };
   if (hasCheck(args)) return { kind: "server", healthcheck: "required" };
   const mayExit = args.stayUpSec === 0 && args.restart === "no";
-  return { kind: mayExit ? "task" : "server", healthcheck: "ignored" };
+  if (args.stayUpSec === 0 || args.imageHealthcheck === false)
+    return { kind: mayExit ? "task" : "server", healthcheck: "ignored" };
+  // The timings of an image's check are unknown here, so the engine decides when a result is due.
+  const awaitsFirstResult = args.healthTimeoutSec === undefined;
+  return { kind: "server", healthcheck: "optional", awaitsFirstResult };
 }
 
 export async function timeLimitSec({

@@ -1,7 +1,8 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { unprotectedContainers, volumeLossProblem } from "../../container/compat/index.ts";
-import { engineOf } from "../../host/engine/engine.ts";
+import { type Engine, engineOf } from "../../host/engine/engine.ts";
+import { refuseOtherEngine } from "../../host/engine/otherEngines.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";
 import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
@@ -38,6 +39,7 @@ export function declareNetwork(
           name,
           parent: opts?.parent,
         });
+    if (own) await checkEngine(component, own);
     const problem = own && (await replacementProblem(component));
     // If the subnets are ignored, only the label with their fingerprint can show a change.
     const defaults = ignoreChanges.includes("ipamConfigs")
@@ -60,6 +62,15 @@ export function declareNetwork(
     return declared;
   });
   return pulumi.output(network);
+}
+
+async function checkEngine(
+  component: pulumi.Resource,
+  { id, name }: RecordedOutputs<{ id: string; name: string }>,
+): Promise<void> {
+  const isOn = async (engine: Engine) => (await engine.networks()).some(({ ID }) => ID === id);
+  const engine = await engineOf(component);
+  await refuseOtherEngine({ component, engine, what: `the network ${name}`, isOn });
 }
 
 /**

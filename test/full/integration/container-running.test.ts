@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { Container } from "../../../components/container/Container.ts";
-import { naming } from "../../support/assertions.ts";
 import { IMAGES, makeRig, type Program, type Rig, released } from "../../support/container/rig.ts";
 import { retained, version } from "../../support/container/steps.ts";
 
@@ -69,11 +68,18 @@ describe("a container that was stopped by hand", function () {
   });
   after(() => rig.remove());
 
-  it("stays stopped in an update without a refresh, which warns about it", async () => {
-    await rig.begin({});
-    await rig.docker("stop", rig.name);
-    await rig.untouched(async () => {
-      naming("warning", rig.name, "--refresh")({ message: (await rig.up({})).stdout });
+  for (const command of ["stop", "kill", "pause"]) {
+    it(`is listed in the preview after docker ${command}, and runs again after one update`, async () => {
+      const program = { args: { stayUpSec: 1 } };
+      await rig.begin(program);
+      await rig.docker(command, rig.name);
+      await rig.untouched(async () => {
+        assert.ok((await rig.preview(program)).steps.includes("create it-restart"));
+      });
+      await rig.up(program);
+      assert.equal(await rig.inspect("{{.State.Status}}"), "running");
+      await rig.hasData();
+      await rig.unchanged(program);
     });
-  });
+  }
 });

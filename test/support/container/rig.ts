@@ -61,11 +61,7 @@ export async function released(commit: string): Promise<Components> {
   return { ...network, Container: PublishedService };
 }
 
-/**
- * Builds the test images on this machine's engine. For a remote engine, also creates a practice
- * node, loads the images into the node's engine, and returns the node's connection details.
- */
-async function engineAt(place: EngineKind) {
+async function buildImages(): Promise<void> {
   for (const tag of IMAGES) {
     const variables = [`BASE=${debianImage(imagesFrom())}`, `VOLUME=/${tag.split(":")[1]}`];
     const context = join(PROJECT, "test/support/images/keeper");
@@ -78,13 +74,31 @@ async function engineAt(place: EngineKind) {
       context,
     ]);
   }
-  if (place === "local") return {};
+}
+
+/** Creates practice nodes whose engines have the test images, and returns how to reach the nodes. */
+export async function nodesWithImages(names: readonly string[]) {
+  await buildImages();
   const shop = workshop("host");
-  const nodes = await makePracticeNodes(shop, { names: ["node"] });
-  const node = containerOf(shop.name, 1);
-  await run("sh", ["-c", `docker save ${IMAGES.join(" ")} | docker exec -i ${node} docker load`]);
-  const connection = { host: `${nodes.addresses[0]}`, hostKey: `${nodes.hostKeys[0]}` };
-  return { node, nodes, host: { kind: "ssh", connection, keyFile: shop.keyFile } as const };
+  const nodes = await makePracticeNodes(shop, { names });
+  const containers = names.map((_, index) => containerOf(shop.name, index + 1));
+  for (const node of containers)
+    await run("sh", ["-c", `docker save ${IMAGES.join(" ")} | docker exec -i ${node} docker load`]);
+  const hosts = nodes.addresses.map((host, index) => {
+    const connection = { host, hostKey: `${nodes.hostKeys[index]}` };
+    return { kind: "ssh", connection, keyFile: shop.keyFile } as const;
+  });
+  return { nodes, containers, hosts };
+}
+
+/** Builds the test images on this machine's engine. For a remote engine, also creates a node. */
+async function engineAt(place: EngineKind) {
+  if (place === "local") {
+    await buildImages();
+    return {};
+  }
+  const { nodes, containers, hosts } = await nodesWithImages(["node"]);
+  return { node: containers[0], nodes, host: hosts[0] };
 }
 
 export type Rig = Awaited<ReturnType<typeof makeRig>>;

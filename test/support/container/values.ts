@@ -19,7 +19,14 @@ export const SHARED = uniqueName("shared");
  * reference container cannot have the same value, or the argument discards the data or ends the
  * process. A test with a fixed sequence covers these arguments.
  */
-type Fixed = "containerName" | "network" | "address" | "removeVolumes" | "job" | "imageHealthcheck";
+type Fixed =
+  | "host"
+  | "containerName"
+  | "network"
+  | "address"
+  | "removeVolumes"
+  | "job"
+  | "imageHealthcheck";
 /**
  * Arguments that the model test skips, because they depend on another argument or because some
  * engines and providers cannot apply them. The tests of `ComposeProject` cover these arguments.
@@ -31,6 +38,7 @@ type OfCompose =
   | "creationLabels"
   | "keptVolumeNotice"
   | "providerInputs"
+  | "project"
   | "release"
   | "restartRetries"
   | "privileged"
