@@ -2,9 +2,10 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Variables } from "../host/access/lastRun.ts";
 import { refuseDeadSwarmLeavers } from "../host/access/leavers.ts";
 import { peerVariables } from "../host/docker/peers.ts";
+import { installationOn } from "../host/engine/installations.ts";
 import { PortGuard } from "../host/guard/PortGuard.ts";
 import { HostScript } from "../host/HostScript.ts";
-import { isGone } from "../host/machines/host.ts";
+import { clusterAddressOf, type Host, isGone, type SshHost } from "../host/machines/host.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
@@ -98,6 +99,16 @@ export interface SwarmClusterArgs {
   readonly readyTimeoutSec?: number;
 }
 
+export interface SwarmOfHostsArgs extends Omit<SwarmClusterArgs, "nodes"> {
+  /**
+   * The hosts of the nodes, by the node's name. The first host is the only manager, and each node has
+   * the `privateAddress` of its host, or else its SSH address. The swarm waits for each
+   * {@link DockerEngine} that the program has declared for these hosts. For other roles or labels, use
+   * `nodes`.
+   */
+  readonly hosts: Readonly<Record<string, SshHost>>;
+}
+
 const SWARM_ID = "[a-z0-9]{25}";
 /**
  * The script that each host runs after its engine starts, to start containers that failed to attach
@@ -124,14 +135,9 @@ export const REATTACH = readScript(new URL("cluster/reattach.sh", import.meta.ur
  * ```ts
  * import { SwarmCluster } from "dockernet";
  *
- * const node = (nodeName: string, address: string, hostKey: string, role: "manager" | "worker") =>
- *   ({ nodeName, address, role, host: { kind: "ssh", connection: { host: address, hostKey } } }) as const;
- * export const { clusterId } = new SwarmCluster("swarm", {
- *   nodes: [
- *     node("node1", "10.0.0.11", "ssh-ed25519 AAAA…", "manager"),
- *     node("node2", "10.0.0.12", "ssh-ed25519 AAAA…", "worker"),
- *   ],
- * });
+ * const host = (address: string, hostKey: string) => ({ kind: "ssh", connection: { host: address, hostKey } }) as const;
+ * const hosts = { node1: host("10.0.0.11", "ssh-ed25519 AAAA…"), node2: host("10.0.0.12", "ssh-ed25519 AAAA…") };
+ * export const { clusterId } = new SwarmCluster("swarm", { hosts });
  * ```
  */
 export class SwarmCluster extends pulumi.ComponentResource {
@@ -144,10 +150,28 @@ export class SwarmCluster extends pulumi.ComponentResource {
    * and has its role.
    */
   readonly size: pulumi.Output<string>;
+  /**
+   * The host of the first manager.
+   * @internal
+   */
+  readonly manager: Host;
+  /**
+   * The hosts of all other nodes.
+   * @internal
+   */
+  readonly otherHosts: readonly Host[];
 
-  constructor(name: string, args: SwarmClusterArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:SwarmCluster", name, {}, componentOptions(opts));
-    const { nodes, readyTimeoutSec = 60 } = args;
+  constructor(
+    name: string,
+    args: SwarmOfHostsArgs | SwarmClusterArgs,
+    options?: pulumi.ComponentResourceOptions,
+  ) {
+    super("dockernet:index:SwarmCluster", name, {}, componentOptions(options));
+    const nodes = nodesOf(this, args);
+    const hosts = "hosts" in args ? Object.values(args.hosts ?? {}) : [];
+    const engines = hosts.flatMap((host) => installationOn(host)?.resource ?? []);
+    const opts = pulumi.mergeOptions(options, { dependsOn: engines });
+    const { readyTimeoutSec = 60 } = args;
     checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
@@ -175,6 +199,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
     if (warning) logWarning(`swarm ${name}: ${warning}`, this);
     const [first, ...otherManagers] = managers;
     if (!first) throw refusal("expected at least one member", this);
+    this.manager = first.host;
+    this.otherHosts = nodes.filter((each) => each !== first).map(({ host }) => host);
 
     const port = checked(this, args.dataPort ?? PORTS.vxlan, dataPortProblem);
     const pools = checked(
@@ -346,6 +372,20 @@ export class SwarmCluster extends pulumi.ComponentResource {
     declaredNodes().add(nodes, this.clusterId);
     this.registerOutputs({ clusterId: this.clusterId, nodeIds: this.nodeIds, size: this.size });
   }
+}
+
+function nodesOf(
+  cluster: pulumi.Resource,
+  { hosts, nodes }: Partial<SwarmOfHostsArgs & SwarmClusterArgs>,
+): readonly SwarmNode[] {
+  if (nodes && !hosts) return nodes;
+  if (nodes || !hosts) throw refusal("expected either the argument hosts or nodes", cluster);
+  return Object.entries(hosts).map(([nodeName, host], index) => ({
+    nodeName,
+    host,
+    address: clusterAddressOf(host),
+    role: index === 0 ? "manager" : "worker",
+  }));
 }
 
 const isAlive = ({ host }: SwarmNode): boolean => !isGone(host);

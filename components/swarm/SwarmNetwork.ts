@@ -13,8 +13,10 @@ import { networkNameProblem } from "../internal/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../internal/util/labelLines.ts";
 import { reservedProblem } from "../internal/util/ranges.ts";
 import { mtuProblem, mtuVariables } from "../overlay/network/mtu.ts";
+import { swarmAccessOf } from "./cluster/clusterArgument.ts";
 import { checkSubnet } from "./network/checkSubnet.ts";
 import { compareEngines } from "./network/encryption.ts";
+import type { SwarmCluster } from "./SwarmCluster.ts";
 
 /** A swarm node whose containers will join the network. */
 export interface SwarmNetworkUser {
@@ -70,7 +72,7 @@ export interface SwarmNetworkArgs {
    * Nodes on which the network must be usable before the component's outputs become known. Each
    * node is tested with a container, because a worker's engine lists the network only while a
    * container is attached.
-   * @default - none
+   * @default - the nodes of `cluster`, each without an image
    */
   readonly users?: readonly SwarmNetworkUser[];
   /**
@@ -79,6 +81,11 @@ export interface SwarmNetworkArgs {
    * @default - `dockernet.project` and `dockernet.stack` of the program
    */
   readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+}
+
+export interface NetworkOfClusterArgs extends Omit<SwarmNetworkArgs, "manager" | "clusterId"> {
+  /** The swarm. A new swarm replaces the network. */
+  readonly cluster: SwarmCluster;
 }
 
 /**
@@ -92,10 +99,9 @@ export interface SwarmNetworkArgs {
  * ```ts
  * import { SwarmCluster, SwarmNetwork } from "dockernet";
  *
- * const address = "10.0.0.11";
- * const host = { kind: "ssh", connection: { host: address, hostKey: "ssh-ed25519 AAAA…" } } as const;
- * const { clusterId } = new SwarmCluster("swarm", { nodes: [{ nodeName: "node1", address, role: "manager", host }] });
- * new SwarmNetwork("demo", { networkName: "demo", subnet: "10.10.0.0/24", manager: host, clusterId });
+ * const connection = { host: "10.0.0.11", hostKey: "ssh-ed25519 AAAA…" };
+ * const cluster = new SwarmCluster("swarm", { hosts: { node1: { kind: "ssh", connection } } });
+ * new SwarmNetwork("demo", { networkName: "demo", cluster });
  * ```
  */
 export class SwarmNetwork extends pulumi.ComponentResource {
@@ -104,8 +110,15 @@ export class SwarmNetwork extends pulumi.ComponentResource {
   /** The network's name, to pass to a container or service. */
   readonly networkName: pulumi.Output<string>;
 
-  constructor(name: string, args: SwarmNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(
+    name: string,
+    given: NetworkOfClusterArgs | SwarmNetworkArgs,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
     super("dockernet:index:SwarmNetwork", name, {}, componentOptions(opts));
+    const cluster = "cluster" in given ? given.cluster : undefined;
+    const users = given.users ?? cluster?.otherHosts.map((host): SwarmNetworkUser => ({ host }));
+    const args = { ...given, ...swarmAccessOf(this, given), users };
     const { networkName, subnet = "", mtu = 0, labels = {} } = args;
     const known = checked(this, { networkName, subnet, mtu, labels }, networkProblem);
     const ENCRYPTED = pulumi.output(args.encrypted ?? false).apply(String);

@@ -1,21 +1,36 @@
 import * as pulumi from "@pulumi/pulumi";
+import { lastRunOf } from "../host/access/lastRun.ts";
+import { holdVmsWithData } from "../host/data/heldVms.ts";
 import { HostScript } from "../host/HostScript.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated, withoutDependencies } from "../internal/pulumi/gated.ts";
-import { ownIdentity } from "../internal/pulumi/ownLabels.ts";
-import { OwnerRecord } from "../internal/state/records/script.ts";
-import { ownerOf, stackLabels } from "../internal/util/identity.ts";
+import { ownIdentity, stackOwner } from "../internal/pulumi/ownLabels.ts";
+import { declareChildrenAsync, unknown } from "../internal/pulumi/sdk.ts";
+import { formerOwnerOf } from "../internal/state/records/script.ts";
+import { SwarmServiceRecord } from "../internal/state/records/swarm.ts";
+import { stackLabels } from "../internal/util/identity.ts";
 import { wholeNumberProblem } from "../internal/util/numbers.ts";
+import { swarmAccessOf } from "./cluster/clusterArgument.ts";
+import { declaredNodes } from "./cluster/declaredNodes.ts";
+import type { SwarmCluster } from "./SwarmCluster.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./service/args.ts";
+import { constraintFor } from "./service/nodes.ts";
 import {
   type ResolvedServiceArgs,
+  type ServiceParts,
   serviceParts,
   serviceProblem,
   updateDelaySec,
 } from "./service/spec.ts";
+import { placeVolumes } from "./service/volumes.ts";
 
 export type { ServiceFile, SwarmServiceArgs };
+
+export interface ServiceOfClusterArgs extends Omit<SwarmServiceArgs, "manager" | "clusterId"> {
+  /** The swarm. A new swarm replaces the service. */
+  readonly cluster: SwarmCluster;
+}
 
 /**
  * A service of a swarm, like `docker service create`. The swarm's managers decide where the
@@ -23,7 +38,8 @@ export type { ServiceFile, SwarmServiceArgs };
  * Changing the name or the swarm replaces the service; every other change updates the service in
  * place, one task at a time. If a service with the same name has another owner, the update fails
  * and leaves that service unchanged. Secrets and configs belong to their service: they are created
- * before the service and removed after the service.
+ * before the service and removed after the service. A service with a writable volume stays on the
+ * node that has its data (docs/guides/data-on-hosts.md).
  *
  * All outputs are known once every task is ready. A task is ready when its health check passes or,
  * if there is no health check, when the task has stayed up for 3 seconds. If the service never
@@ -35,12 +51,10 @@ export type { ServiceFile, SwarmServiceArgs };
  * import { SwarmCluster, SwarmService } from "dockernet";
  *
  * const connection = { host: "10.0.0.11", hostKey: "ssh-ed25519 AAAA…" };
- * const manager = { kind: "ssh", connection } as const;
- * const nodes = [{ nodeName: "node1", address: connection.host, role: "manager", host: manager }] as const;
- * const { clusterId } = new SwarmCluster("swarm", { nodes });
+ * const cluster = new SwarmCluster("swarm", { hosts: { node1: { kind: "ssh", connection } } });
  * const capabilities = ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"];
  * const nginx = { image: "nginx:1.30-alpine", capabilities, publish: [{ port: 8080, containerPort: 80 }] };
- * new SwarmService("web", { serviceName: "web", manager, clusterId, ...nginx });
+ * new SwarmService("web", { serviceName: "web", cluster, ...nginx });
  * ```
  */
 export class SwarmService extends pulumi.ComponentResource {
@@ -49,23 +63,31 @@ export class SwarmService extends pulumi.ComponentResource {
   /** Name of the service. */
   readonly serviceName: pulumi.Output<string>;
 
-  constructor(name: string, args: SwarmServiceArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(
+    name: string,
+    args: ServiceOfClusterArgs | SwarmServiceArgs,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
     super("dockernet:index:SwarmService", name, {}, componentOptions(opts));
-    const { manager, clusterId, healthTimeoutSec = 120, ...given } = args;
+    const access = swarmAccessOf(this, args);
+    const { cluster: _, ...full } = { cluster: undefined, ...args, ...access };
+    const { manager, clusterId, healthTimeoutSec = 120, ...given } = full;
     checked(this, healthTimeoutSec, (seconds) => wholeNumberProblem("healthTimeoutSec", seconds));
-    const own = ownIdentity();
     const known = checked(this, given, (shape) => serviceProblem(shape as ResolvedServiceArgs));
+
+    const declared = declaredNodes().ofSwarm(manager, clusterId);
+    for (const { host } of declared) holdVmsWithData(host);
+    const last = lastRunOf(name, manager, this).then(SwarmServiceRecord.read);
+    const dataNode = declareChildrenAsync(this, () =>
+      placeVolumes({ component: this, name, args: full, declared }),
+    );
+    const hasFiles = given.secrets?.length || given.configs?.length;
     const parts = pulumi
-      .all([
-        given.secrets?.length || given.configs?.length ? pulumi.secret(known) : known,
-        clusterId,
-      ])
-      .apply(([shape, id]) =>
-        serviceParts(
-          { ...(shape as ResolvedServiceArgs), labels: { ...shape.labels, ...stackLabels(own) } },
-          id,
-        ),
+      .all([hasFiles ? pulumi.secret(known) : known, clusterId, dataNode])
+      .apply(async ([shape, id, node]) =>
+        partsOn(node, { shape: shape as ResolvedServiceArgs, clusterId: id, last: await last }),
       );
+    const owner = stackOwner();
     // If `replicas` is a Pulumi output, the number of tasks is not known yet. Treat the number as
     // undefined, so that the rolling update gets the delay that several tasks would need.
     const replicas = typeof args.replicas === "number" ? args.replicas : undefined;
@@ -79,17 +101,20 @@ export class SwarmService extends pulumi.ComponentResource {
         script: new URL("service/service.sh", import.meta.url),
         variables: {
           NAME: args.serviceName,
-          SPEC: parts.apply(({ spec }) => spec),
           FILES: parts.apply(({ files }) => files),
-          ...OwnerRecord.write({ owner: ownerOf(own) }),
+          ...SwarmServiceRecord.write({
+            owner,
+            formerOwner: last.then((recorded) => formerOwnerOf(owner, recorded)),
+            spec: parts.apply(({ spec }) => spec),
+          }),
           CLUSTER: clusterId,
           WITHIN: String(healthTimeoutSec),
-          STAY: staySec(args),
+          STAY: staySec(full),
           DELAY: String(Math.ceil(delaySec)),
         },
         // A one-off job runs again only when Pulumi replaces the resource, so any change to the
         // job's service specification (SPEC) must cause a replacement.
-        identity: ["NAME", "CLUSTER", ...(args.job ? ["SPEC"] : [])],
+        identity: ["NAME", "CLUSTER", ...(args.job ? SwarmServiceRecord.variables("spec") : [])],
         livesOn: ["CLUSTER"],
         spansHosts: true,
         timeoutSec: healthTimeoutSec + delaySec * MOST_TASKS + MARGIN_SEC,
@@ -105,6 +130,23 @@ export class SwarmService extends pulumi.ComponentResource {
     this.serviceName = gated(withoutDependencies(args.serviceName), pulumi.unsecret(service.done));
     this.registerOutputs({ serviceId: this.serviceId, serviceName: this.serviceName });
   }
+}
+
+interface Unplaced {
+  readonly shape: ResolvedServiceArgs;
+  readonly clusterId: string;
+  readonly last: SwarmServiceRecord | undefined;
+}
+
+/** Returns the inputs of service.sh. `node` is empty for any node, and undefined if unknown. */
+function partsOn(node: string | undefined, { shape, clusterId, last }: Unplaced): ServiceParts {
+  const owned = { ...shape, labels: { ...shape.labels, ...stackLabels(ownIdentity()) } };
+  const anywhere = serviceParts(owned, clusterId);
+  // A further constraint would run a finished job again.
+  if (node === "" || (shape.job && anywhere.spec === last?.spec)) return anywhere;
+  if (node === undefined) return unknown as ServiceParts;
+  const constraints = [...(shape.constraints ?? []), constraintFor(node)];
+  return serviceParts({ ...owned, constraints }, clusterId);
 }
 
 /**

@@ -14,7 +14,7 @@ create_swarm() {
   local pools="${POOLS-}" pool messages
   check_others_have_no_swarm
   if [ -z "$pools" ]; then pools=$(print_spare_pool) || exit; fi
-  set -- --advertise-addr "$ADDRESS" --data-path-addr "$DATA_ADDRESS"
+  set -- --advertise-addr "${ADDRESS:?}" --data-path-addr "$DATA_ADDRESS"
   set -- "$@" --data-path-port "${DATA_PORT:?}"
   for pool in $pools; do
     set -- "$@" --default-addr-pool "$pool"

@@ -194,7 +194,8 @@ export interface SwarmServiceArgs
   };
   /**
    * A volume to mount: `name` is the volume's name on the task's node, and `path` is the mount
-   * point inside the container. If the volume is missing, the node creates it with `labels`.
+   * point inside the container. If the volume is missing, the node creates it with `labels`. A
+   * service with a writable volume, here or in `mounts`, stays on one node.
    * @default - none
    */
   readonly volume?: {
@@ -202,6 +203,19 @@ export interface SwarmServiceArgs
     readonly path: pulumi.Input<string>;
     readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   };
+  /**
+   * The node that has the service's writable volumes, and runs all its tasks: the node's `nodeName`,
+   * or the id of a node that a person has joined.
+   * @default - the node that has the volumes already, or else the first node by name that meets the
+   * constraints. If several nodes have the volumes, the preview asks for this argument
+   */
+  readonly dataNode?: string;
+  /**
+   * True if each node is meant to have its own volume, as for a cache. A task that moves to another
+   * node then starts with that node's data.
+   * @default false
+   */
+  readonly volumePerNode?: boolean;
   /**
    * Secrets: files that the managers store encrypted, and that a task's node keeps only in memory.
    * @default - none

@@ -4,6 +4,7 @@
 # Variables:
 #   NAME   the service's name
 #   OWNER  the owner mark, as project/stack
+#   FORMER_OWNER  the owner mark before the stack was renamed; may be empty
 #   SPEC   the service's JSON specification, with `@KIND:NAME@` in place of the id of each secret or
 #          config
 #   FILES  one line per secret or config: the kind, the name, and the body of the API request that
@@ -78,7 +79,12 @@ is_our_file() {
   local labels
   labels=$(inspect_object "$1" "$2" "{{with .Spec.Labels}}$owner_format $service_format{{end}}") ||
     exit
-  [ "$labels" = "${OWNER:?} ${NAME:?}" ]
+  [ "${labels##* }" = "${NAME:?}" ] && is_own_mark "${labels% *}"
+}
+
+# is_own_mark MARK: another stack may take the former name, so that name counts only for an update.
+is_own_mark() {
+  [ "$1" = "${OWNER:?}" ] || { [ "${VERB-}" = update ] && [ "$1" = "${FORMER_OWNER:-$OWNER}" ]; }
 }
 
 # remove_file KIND NAME: only warns after a failure, because another service may use the file.

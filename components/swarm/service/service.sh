@@ -8,6 +8,7 @@
 #   SPEC     the service in the format of the API's ServiceSpec
 #   FILES    the service's secrets and configs (see files.sh)
 #   OWNER    the service's labels dockernet.project and dockernet.stack, as project/stack
+#   FORMER_OWNER  those labels before the stack was renamed; may be empty
 #   CLUSTER  the id of the swarm
 #   WITHIN   how many seconds to wait for all tasks to become ready
 #   STAY     how many seconds the tasks must stay up; empty for a job, whose tasks exit
@@ -87,7 +88,7 @@ EOT
 }
 
 check_service_owner() {
-  [ "$service_owner" = "${OWNER:?}" ] || refuse_foreign_object service "$NAME"
+  is_own_mark "$service_owner" || refuse_foreign_object service "$NAME"
 }
 
 update_service() {

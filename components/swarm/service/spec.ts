@@ -18,6 +18,7 @@ import {
   type ResolvedServiceFile,
   type ServiceFileKind,
 } from "./files.ts";
+import { CONSTRAINT } from "./nodes.ts";
 
 /** The arguments that define a swarm service, with their Pulumi inputs resolved to plain values. */
 export type ResolvedServiceArgs = pulumi.Unwrap<
@@ -56,6 +57,7 @@ export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
     healthcheckProblem(shape.healthcheck) ??
     publishProblem(publish) ??
     mountProblem(mountsOf(shape)) ??
+    dataNodeProblem(shape) ??
     filesProblem("secret", secrets) ??
     filesProblem("config", configs);
   return problem && `service ${serviceName}: ${problem}`;
@@ -100,26 +102,52 @@ function settingsProblem({
   }
   if (job && (restart ?? healthcheck) !== undefined)
     return "a job runs to completion: omit restart and healthcheck";
-  const constraint = constraints.find((each) => !/^[\w.-]+\s*(==|!=)\s*\S+$/.test(each));
+  const constraint = constraints.find((each) => !CONSTRAINT.test(each));
   return (
     constraint &&
     `expected a constraint such as node.labels.disk==ssd, got ${JSON.stringify(constraint)}`
   );
 }
 
-function mountsOf({ volume, mounts = [] }: ResolvedServiceArgs): readonly pulumi.Unwrap<Mount>[] {
+type Mounting = Pick<ResolvedServiceArgs, "volume" | "mounts">;
+
+/** Returns the names of the volumes that a service's tasks can write to. */
+export const writableVolumesOf = (shape: Mounting): string[] =>
+  mountsOf(shape).flatMap(
+    ({ type = "volume", source, readOnly }) => (type === "volume" && !readOnly && source) || [],
+  );
+
+function dataNodeProblem(shape: ResolvedServiceArgs): string | undefined {
+  const { dataNode, volumePerNode, replicas = 1, maxPerNode, publish = [] } = shape;
+  if (dataNode !== undefined && volumePerNode)
+    return "expected dataNode or volumePerNode, got both";
+  const hasVolumes = writableVolumesOf(shape).length > 0;
+  if (dataNode !== undefined && !hasVolumes) return "dataNode needs a writable volume";
+  if (dataNode !== undefined && !/^[A-Za-z0-9][A-Za-z0-9-]*$/.test(dataNode))
+    return `expected the name or id of a node as dataNode, got ${JSON.stringify(dataNode)}`;
+  const hasHostPort = publish.some(({ mode = "host" }) => mode === "host");
+  const mostPerNode = hasHostPort ? 1 : maxPerNode || replicas;
+  if (!hasVolumes || volumePerNode || replicas <= mostPerNode) return undefined;
+  return (
+    `a service with a writable volume stays on one node, which cannot run its ${replicas} replicas. ` +
+    "If each node is meant to have its own data, set volumePerNode: true"
+  );
+}
+
+function mountsOf({ volume, mounts = [] }: Mounting): readonly pulumi.Unwrap<Mount>[] {
   if (!volume) return [...mounts];
   return [{ source: volume.name, target: volume.path }, ...mounts];
 }
 
-/**
- * Returns the two inputs of service.sh: `spec` is the service as JSON for the Docker API
- * (ServiceSpec), and `files` has one line for each secret and config.
- */
-export function serviceParts(
-  shape: ResolvedServiceArgs,
-  clusterId: string,
-): { readonly spec: string; readonly files: string } {
+/** The two inputs of service.sh. */
+export interface ServiceParts {
+  /** The service as JSON for the Docker API (ServiceSpec). */
+  readonly spec: string;
+  /** One line for each secret and config. */
+  readonly files: string;
+}
+
+export function serviceParts(shape: ResolvedServiceArgs, clusterId: string): ServiceParts {
   const service = { serviceName: shape.serviceName, labels: shape.labels ?? {}, clusterId };
   const filesOf = (kind: ServiceFileKind, files: readonly ResolvedServiceFile[] = []) =>
     files.map((file) => {

@@ -166,12 +166,12 @@ function hitCounter(
       image: shared.imageOn("redis", first),
       replicas: 1,
       constraints: [`node.labels.${STORE_LABEL}==${SERVICES.redis}`],
+      dataNode: first.name,
       command: [...REDIS.command],
       healthcheck: REDIS.healthcheck,
       capabilities: [...REDIS.capabilities],
       // Put the volume's labels in the redis service's mount too. When the host that ran redis is
-      // lost, the swarm may start redis on the next host and create the volume there before Pulumi
-      // does.
+      // lost, redis may start on the next host and create the volume there before Pulumi does.
       volume: { name: hits?.name ?? HITS_VOLUME, path: REDIS.data, labels: lab.labels },
     },
     { parent: lab },

@@ -1,0 +1,137 @@
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import * as current from "../../../components/index.ts";
+import { naming } from "../../support/assertions.ts";
+import { IMAGES, released } from "../../support/container/rig.ts";
+import { makeTwoHosts, type NodeName, type TwoHosts } from "../../support/container/twoHosts.ts";
+
+type Args = Partial<current.ServiceOfClusterArgs>;
+
+const TASKS = "docker ps --quiet --filter label=com.docker.swarm.service.name=db";
+const ROWS = { name: "rows", path: "/data" };
+
+describe("a swarm service on two nodes", function () {
+  this.timeout(400_000);
+  const service = { serviceName: "db", image: IMAGES[0], stayUpSec: 1 };
+  let two: TwoHosts;
+  let former: typeof current;
+
+  const swarm = () => new current.SwarmCluster("swarm", { hosts: two.hosts });
+  const withService =
+    (args: Args = {}, name = "db", opts?: pulumi.ComponentResourceOptions) =>
+    () =>
+      new current.SwarmService(name, { ...service, cluster: swarm(), ...args }, opts);
+  /** Declares the same swarm and service as a program of 1.5.0 does. */
+  const ofLastRelease = (args: Args) => () => {
+    const nodes = (["a", "b"] as const).map((nodeName) => ({
+      nodeName,
+      address: two.addressOf(nodeName),
+      host: two.hosts[nodeName],
+      role: nodeName === "a" ? ("manager" as const) : ("worker" as const),
+    }));
+    const { clusterId } = new former.SwarmCluster("swarm", { nodes });
+    const inSwarm = { manager: two.hosts.a, clusterId };
+    new former.SwarmService("db", { ...service, ...inSwarm, ...args });
+    return inSwarm;
+  };
+  const tasks = () => two.onEach(TASKS);
+  const taskCounts = async () => (await tasks()).map((ids) => ids.match(/\w+/g)?.length ?? 0);
+  const inTask = (node: NodeName, command: string) =>
+    two.on(node, `docker exec $(${TASKS}) sh -c '${command}'`);
+
+  before(async () => {
+    two = await makeTwoHosts();
+    former = (await released("883979ca")) as typeof current;
+  });
+  afterEach(async () => {
+    await two.up(swarm);
+    await two.stack.removeConfig("dockernet:discardData");
+    await two.onEach("docker container prune --force; docker volume prune --force");
+  });
+  after(() => two?.remove());
+
+  it("of 1.5.0 stays with its volume, on the worker, after the move to the short form", async () => {
+    const args = { volume: ROWS, replicas: 1 };
+    await two.up(ofLastRelease({ ...args, constraints: ["node.role==worker"] }));
+    await inTask("b", "echo kept >/data/file");
+    const nodeIds = await two.on("a", "docker node ls --quiet");
+    await two.up(withService({ ...args, environment: { VERSION: "2" } }));
+    assert.equal(await inTask("b", "cat /data/file"), "kept");
+    assert.equal(await two.on("a", "docker node ls --quiet"), nodeIds);
+  });
+
+  it("of 1.5.0 keeps its task and its network in the first update of the short form", async () => {
+    const args = { volume: ROWS, replicas: 1 };
+    await two.up(
+      () => new former.SwarmNetwork("net", { networkName: "net", ...ofLastRelease(args)() }),
+    );
+    const ids = () => Promise.all([tasks(), two.on("a", "docker network inspect -f {{.Id}} net")]);
+    const before = await ids();
+    const short = () => {
+      const cluster = swarm();
+      new current.SwarmService("db", { ...service, ...args, cluster });
+      new current.SwarmNetwork("net", { networkName: "net", cluster });
+    };
+    await two.up(short);
+    assert.deepEqual(await ids(), before);
+    await two.unchanged(short);
+  });
+
+  it("of 1.5.0 with a volume on each node is refused until the program chooses", async () => {
+    await two.up(ofLastRelease({ volume: ROWS }));
+    await inTask("b", "echo kept >/data/file");
+    const before = await tasks();
+    naming(
+      "a, b",
+      "dataNode",
+      "volumePerNode",
+    )({
+      message: await two.refusal(withService({ volume: ROWS })),
+    });
+    await two.up(withService({ volume: ROWS, volumePerNode: true }));
+    assert.deepEqual(await tasks(), before);
+
+    await two.up(withService({ volume: ROWS, dataNode: "b" }));
+    assert.equal(await inTask("b", "cat /data/file"), "kept");
+    assert.deepEqual(await taskCounts(), [0, 1]);
+  });
+
+  it("runs one database in the default mode, and moves only once the loss is accepted", async () => {
+    await two.up(withService({ volume: ROWS }));
+    assert.deepEqual(await taskCounts(), [1, 0]);
+    await two.unchanged(withService({ volume: ROWS }));
+
+    const onWorker = withService({ volume: ROWS, constraints: ["node.role==worker"] });
+    naming("rows")({ message: await two.refusal(onWorker) });
+    const moved = withService({ volume: ROWS, dataNode: "b" });
+    const refusal = await two.refusal(moved);
+    assert.deepEqual(await taskCounts(), [1, 0]);
+    await two.accept(refusal);
+    await two.up(moved);
+    assert.equal((await taskCounts())[1], 1);
+    await two.unchanged(moved);
+  });
+
+  it("keeps its task when it gets another Pulumi name, first without and then with an alias", async () => {
+    await two.up(withService({ replicas: 1 }));
+    const before = await tasks();
+    const message = await two.refusal(withService({ replicas: 1 }, "store"));
+    naming("store", "aliases", '{ name: "db" }')({ message });
+    const renamed = withService({ replicas: 1 }, "store", { aliases: [{ name: "db" }] });
+    await two.up(renamed);
+    assert.deepEqual(await tasks(), before);
+    await two.unchanged(renamed);
+  });
+
+  it("is refused after a rename of the stack, until its volume has the former name", async () => {
+    const withVolume = (name: () => string) => () =>
+      withService({ volume: { name: `${name()}-rows`, path: "/data" } })();
+    await two.up(withVolume(pulumi.getStack));
+    await inTask("a", "echo kept >/data/file");
+    await two.renameStack("live");
+    naming("dev-rows", "live-rows")({ message: await two.refusal(withVolume(pulumi.getStack)) });
+    await two.up(withVolume(() => "dev"));
+    assert.equal(await inTask("a", "cat /data/file"), "kept");
+    await two.unchanged(withVolume(() => "dev"));
+  });
+});
