@@ -28,6 +28,7 @@ export {
   EtcdCluster,
   type EtcdClusterArgs,
   type EtcdClusterMember,
+  type EtcdOfHostsArgs,
 } from "./etcd/EtcdCluster.ts";
 export type { EtcdMemberPlace, EtcdSettings } from "./etcd/EtcdMember.ts";
 export { DockerEngine, type DockerEngineArgs } from "./host/DockerEngine.ts";
@@ -72,14 +73,17 @@ export {
   SwarmCluster,
   type SwarmClusterArgs,
   type SwarmNode,
+  type SwarmOfHostsArgs,
 } from "./swarm/SwarmCluster.ts";
 export {
+  type NetworkOfClusterArgs,
   SwarmNetwork,
   type SwarmNetworkArgs,
   type SwarmNetworkUser,
 } from "./swarm/SwarmNetwork.ts";
 export {
   type ServiceFile,
+  type ServiceOfClusterArgs,
   SwarmService,
   type SwarmServiceArgs,
 } from "./swarm/SwarmService.ts";

@@ -132,8 +132,8 @@ export interface PublicItem {
 /** A Pulumi component that the npm package exports. Every exported class counts as a component. */
 export interface PublicComponent extends PublicItem {
   readonly example: string;
-  /** The name of the type of the component's `args` constructor parameter. */
-  readonly argsType: string;
+  /** The names of the types that the component's `args` constructor parameter may have. */
+  readonly argsTypes: readonly string[];
 }
 
 /** Returns the components that the npm package exports, sorted by name. */
@@ -145,7 +145,7 @@ export const componentsOf = ({ names, checker }: PublicApi): PublicComponent[] =
       return {
         ...itemOf(each, checker),
         example: commentText(example?.comment).replace(/^```ts\n|\n```$/g, ""),
-        argsType: args?.type?.getText() ?? "",
+        argsTypes: args?.type?.getText().split(" | ") ?? [],
       };
     }),
   );

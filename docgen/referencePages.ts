@@ -20,13 +20,14 @@ export const GENERATED_HEADER = "<!-- Written by `npm run reference`. -->\n\n";
 export function referencePages(api: PublicApi): Record<string, string> {
   const components = componentsOf(api);
   const types = nonComponentExportsOf(api);
-  const args = new Set(components.map(({ argsType }) => argsType));
+  const args = new Set(components.flatMap(({ argsTypes }) => argsTypes));
   const shared = types.filter(
     (type) => !args.has(type.name) && !types.some((each) => isDocumentedBy(type, each)),
   );
   const list = memberLister(components, shared);
-  const argsOf = ({ argsType }: PublicComponent) =>
-    types.find(({ name }) => name === argsType)?.members ?? [];
+  const formsOf = ({ argsTypes }: PublicComponent) =>
+    argsTypes.map((each) => types.find(({ name }) => name === each)?.members ?? []);
+  const argsOf = (component: PublicComponent) => commonTo(formsOf(component));
   const pages = {
     "README.md": index(components),
     "commands.md": commandsPage(),
@@ -46,7 +47,8 @@ export function referencePages(api: PublicApi): Record<string, string> {
         const sharedLine = similar
           ? `\n- As in [\`${similar.name}\`](${similar.name}.md): ${names(similar.sharedArgs)}`
           : "";
-        return [`${component.name}.md`, componentPage(component, list(ownArgs) + sharedLine, list)];
+        const argsText = choiceOf(formsOf(component), list) + list(ownArgs) + sharedLine;
+        return [`${component.name}.md`, componentPage(component, argsText, list)];
       }),
     ),
   };
@@ -56,6 +58,21 @@ export function referencePages(api: PublicApi): Record<string, string> {
       Object.entries(pages).map(([file, text]) => [file, GENERATED_HEADER + text]),
     ),
   };
+}
+
+type Form = readonly PublicMember[];
+
+const commonTo = (forms: readonly Form[]): PublicMember[] =>
+  (forms.at(-1) ?? []).filter(({ name }) =>
+    forms.every((form) => form.some((arg) => arg.name === name)),
+  );
+
+/** Lists the arguments in which a component's two forms differ. Empty if there is only one form. */
+function choiceOf(forms: readonly Form[], list: Lister): string {
+  if (forms.length < 2) return "";
+  const common = commonTo(forms).map(({ name }) => name);
+  const lists = forms.map((form) => list(form.filter(({ name }) => !common.includes(name))));
+  return `Either:\n\n${lists.join("\n\nOr:\n\n")}\n\nWith both:\n\n`;
 }
 
 /**

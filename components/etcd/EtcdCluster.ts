@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
 import { noteHarmless } from "../internal/pulumi/independent.ts";
-import type { EtcdClusterArgs, EtcdClusterMember } from "./args/args.ts";
+import type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs } from "./args/args.ts";
 import { withAcceptedFlags } from "./args/harmfulFlags.ts";
 import { clientUrl, type MemberIdentity, peerUrl } from "./args/settings.ts";
 import { type Cluster, validateCluster } from "./args/validate.ts";
@@ -13,7 +13,7 @@ import { describeQuorum, waitForQuorum } from "./members/quorum.ts";
 import { recordMembers } from "./members/roster.ts";
 import { createToken } from "./members/token.ts";
 
-export type { EtcdClusterArgs, EtcdClusterMember };
+export type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs };
 
 /**
  * An etcd cluster. Unless `enableV2` is false, the cluster serves the v2 API that Docker's cluster
@@ -31,11 +31,9 @@ export type { EtcdClusterArgs, EtcdClusterMember };
  * ```ts
  * import { EtcdCluster } from "dockernet";
  *
- * const member = (memberName: string, address: string, hostKey: string) =>
- *   ({ memberName, address, host: { kind: "ssh", connection: { host: address, hostKey } } }) as const;
- * export const { clientUrls } = new EtcdCluster("etcd", {
- *   members: [member("node1", "10.0.0.11", "ssh-ed25519 AAAA…"), member("node2", "10.0.0.12", "ssh-ed25519 AAAA…")],
- * });
+ * const host = (address: string, hostKey: string) => ({ kind: "ssh", connection: { host: address, hostKey } }) as const;
+ * const hosts = { node1: host("10.0.0.11", "ssh-ed25519 AAAA…"), node2: host("10.0.0.12", "ssh-ed25519 AAAA…") };
+ * export const { clientUrls } = new EtcdCluster("etcd", { hosts });
  * ```
  */
 export class EtcdCluster extends pulumi.ComponentResource {
@@ -64,7 +62,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
    */
   readonly token: pulumi.Output<string>;
 
-  constructor(name: string, args: EtcdClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(
+    name: string,
+    args: EtcdOfHostsArgs | EtcdClusterArgs,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
     super("dockernet:index:EtcdCluster", name, {}, componentOptions(opts));
     noteHarmless(this, opts);
     const options = childOptions(opts, { parent: this });

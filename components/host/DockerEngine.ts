@@ -5,10 +5,11 @@ import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal } from "../internal/pulumi/sdk.ts";
 import { urlVariable } from "../internal/pulumi/urlVariable.ts";
 import { DockerEngineRecord } from "../internal/state/records/host.ts";
-import type { ScriptRun } from "../internal/state/scriptRun.ts";
+import { formerOwnerOf } from "../internal/state/records/script.ts";
 import { lastRunOf } from "./access/lastRun.ts";
 import { peersProblem, peerVariables } from "./docker/peers.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "./docker/source.ts";
+import { noteInstallation } from "./engine/installations.ts";
 import { type Host, HostScript } from "./HostScript.ts";
 
 export interface DockerEngineArgs {
@@ -63,18 +64,20 @@ const INSTALL_SEC = 1800;
  *
  * Deleting this resource removes the engine, with its images and packages, if this resource
  * installed the engine. An engine that still has containers or volumes stays installed, and a
- * message says so.
+ * message says so. If several stacks declare the engine, the last of them removes the engine.
  *
- * Resources that use the engine must list this resource in `dependsOn`.
+ * Containers, images and networks with the same `host` wait for this resource, and so do a
+ * {@link RemoteEngine} and a later {@link SwarmCluster} with `hosts`. Any other resource that
+ * uses the engine must list this resource in `dependsOn`.
  *
  * @example
  * ```ts
  * import { DockerEngine, SwarmCluster } from "dockernet";
  *
- * const address = "10.0.0.11";
- * const host = { kind: "ssh", connection: { host: address, hostKey: "ssh-ed25519 AAAA…" } } as const;
- * const engine = new DockerEngine("node1", { host });
- * new SwarmCluster("swarm", { nodes: [{ nodeName: "node1", address, role: "manager", host }] }, { dependsOn: engine });
+ * const connection = { host: "10.0.0.11", hostKey: "ssh-ed25519 AAAA…" };
+ * const node1 = { kind: "ssh", connection } as const;
+ * new DockerEngine("node1", { host: node1 });
+ * new SwarmCluster("swarm", { hosts: { node1 } });
  * ```
  */
 export class DockerEngine extends pulumi.ComponentResource {
@@ -93,8 +96,8 @@ export class DockerEngine extends pulumi.ComponentResource {
     noteHarmless(this, opts);
 
     const owner = pulumi.output(args.owner).apply((given) => given || stackOwner());
-    const lastRun = lastRunOf(name, args.host, this);
-    const formerOwner = owner.apply(async (known) => formerOwnerOf(known, await lastRun));
+    const last = lastRunOf(name, args.host, this).then(DockerEngineRecord.read);
+    const formerOwner = owner.apply(async (known) => formerOwnerOf(known, await last));
     const script = new HostScript(
       name,
       {
@@ -106,6 +109,8 @@ export class DockerEngine extends pulumi.ComponentResource {
           ...peerVariables(peers),
           ...urlVariable(this, "Docker", url),
         },
+        // A host has only one engine.
+        identity: [],
         determinedBy: [],
         timeoutSec: INSTALL_SEC,
         expected: "[A-Za-z0-9.+~:_-]+",
@@ -119,13 +124,7 @@ export class DockerEngine extends pulumi.ComponentResource {
     // A secret archive URL makes Pulumi mark the script's output as secret, but the version is
     // public.
     this.version = pulumi.unsecret(script.stdout);
+    noteInstallation(args.host, { name, resource: this, version: this.version });
     this.registerOutputs({ version: this.version });
   }
-}
-
-/** The former owner stays among the variables, or the next update would run the script again. */
-function formerOwnerOf(owner: string, last: ScriptRun | undefined): string {
-  const recorded = DockerEngineRecord.read(last);
-  if (!recorded) return "";
-  return recorded.owner === owner ? recorded.formerOwner : recorded.owner;
 }

@@ -3,7 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { waitsForOthers } from "../internal/pulumi/independent.ts";
-import { connection as pulumiConnection, valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { connection as pulumiConnection, unknown, valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { askHost } from "./access/ask.ts";
 import { refuseRejectedLogin } from "./access/firstLogin.ts";
 import { engineLoginOf } from "./access/hostSessions.ts";
 import { recordedMachineOfEngine } from "./access/identity.ts";
@@ -18,6 +19,7 @@ import { awaitsItsVm, holderOf, vmHolderOf } from "./access/vm.ts";
 import { engineChainKey, lastInChain } from "./engine/dependencyChain.ts";
 import { engineRecordOf } from "./engine/engineRecord.ts";
 import { providerEnvironment, providerHosts } from "./engine/engineShell.ts";
+import { type Installation, installationOn } from "./engine/installations.ts";
 import { vmTriggers } from "./engine/vmTrigger.ts";
 import type { SshHost } from "./machines/host.ts";
 
@@ -42,13 +44,17 @@ export interface RemoteEngineArgs {
  * `ssh://`). The remote host needs the `docker` command, and the workstation needs OpenSSH 8.5 or
  * newer. The user's own SSH client configuration is ignored.
  *
+ * This package's containers, images and networks need only the argument `host`. Declare a
+ * `RemoteEngine` for the plain resources of the Docker provider.
+ *
  * @example
  * ```ts
- * import { BridgeNetwork, RemoteEngine } from "dockernet";
+ * import * as docker from "@pulumi/docker";
+ * import { RemoteEngine } from "dockernet";
  *
  * const connection = { host: "10.0.0.11", hostKey: "ssh-ed25519 AAAA…" }; // user root, and the SSH agent's key
  * const engine = new RemoteEngine("node1", { host: { kind: "ssh", connection } });
- * new BridgeNetwork("net", { networkName: "my-net", subnet: "172.30.5.0/24" }, engine.options);
+ * new docker.Volume("uploads", { name: "uploads" }, engine.options);
  * ```
  */
 export class RemoteEngine extends pulumi.ComponentResource {
@@ -72,7 +78,15 @@ export class RemoteEngine extends pulumi.ComponentResource {
     // Encode the user name for the URL, because the name of a domain user contains a backslash.
     const user = pulumi.output(connection.user ?? "root").apply(encodeURI);
     const machine = identity ?? args.address ?? connection.host;
-    const address = gated(connection.host, checkMachine(this, name, args, opts));
+    const accepted = checkMachine(this, name, args, opts);
+    // The program may declare the host's `DockerEngine` in a later statement.
+    const installation = Promise.resolve().then(() => installationOn(args.host));
+    const hasEngine = accepted.then(async () =>
+      unknownIfBare(this, name, args.host, await installation),
+    );
+    const address = gated(connection.host, hasEngine);
+    const configuring = lastInChain(engineChainKey(args.host));
+    const prepared = installation.then((found) => configuring.concat(found?.resource ?? []));
 
     this.provider = new docker.Provider(
       name,
@@ -84,9 +98,9 @@ export class RemoteEngine extends pulumi.ComponentResource {
       },
       childOptions(opts, {
         parent: this,
-        // Wait for the last resource that configures the engine, because an engine restart would
-        // interrupt the resources that use this provider.
-        dependsOn: lastInChain(engineChainKey(args.host)),
+        // Also wait for the last resource that configures the engine, because an engine restart
+        // would interrupt the resources that use this provider.
+        dependsOn: prepared,
         // Replace the provider when the engine moves to another machine, because Pulumi still needs
         // the old provider to delete the resources on the old host. A new SSH port or user is not a
         // move.
@@ -138,6 +152,24 @@ async function checkMachine(
   await allMachinesAccepted();
   await vmHolderOf(host)?.identity;
   await checkLogin(engine, host, opts);
+}
+
+/**
+ * Returns an unknown value in a preview that has yet to install the engine. A provider connects
+ * during a preview unless its address is unknown.
+ */
+async function unknownIfBare(
+  engine: RemoteEngine,
+  name: string,
+  host: SshHost,
+  installation: Installation | undefined,
+): Promise<unknown> {
+  if (!installation || !pulumi.runtime.isDryRun()) return undefined;
+  const isInstalled = (await valueIfKnown(installation.version)) !== undefined;
+  if (isInstalled || (await recordedMachineOfEngine(name, engine))) return undefined;
+  // The provider does not use sudo, and the installation adds its user to the group `docker`.
+  const answer = await askHost({ ...host, sudo: false }, "docker version");
+  return answer instanceof Error ? unknown : undefined;
 }
 
 async function checkLogin(

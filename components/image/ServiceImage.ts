@@ -1,6 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { replacedWithVm } from "../host/engine/vmTrigger.ts";
+import type { Host } from "../host/machines/host.ts";
+import { optionsOnHost } from "../host/optionsOnHost.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { asImageId } from "../internal/pulumi/imageIds.ts";
 import type { BuiltImage } from "./service/builtImage.ts";
@@ -15,6 +17,12 @@ export interface RegistryImage {
 }
 
 export interface ServiceImageArgs {
+  /**
+   * The host whose engine gets the image. The package declares one connection for each host, which
+   * waits for that host's {@link DockerEngine}.
+   * @default - the engine of the component's provider
+   */
+  readonly host?: Host;
   /** Source of the image. */
   readonly source: RegistryImage | BuiltImage;
   /**
@@ -54,12 +62,13 @@ export class ServiceImage extends pulumi.ComponentResource {
   readonly isKept: () => Promise<boolean>;
 
   constructor(name: string, args: ServiceImageArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:ServiceImage", name, {}, componentOptions(opts));
+    const placed = optionsOnHost(args.host, opts);
+    super("dockernet:index:ServiceImage", name, {}, componentOptions(placed));
 
     // Ignore changes to `build`: the image's tag already changes with the build inputs that affect
     // the image, and the other build inputs differ between providers and checkout folders.
     const own = { parent: this, ignoreChanges: ["build"] };
-    const options = replacedWithVm(this, childOptions(opts, own));
+    const options = replacedWithVm(this, childOptions(placed, own));
     const { source, pullAction } = args;
     let image: docker.RemoteImage;
     let imageName: pulumi.Input<string>;

@@ -1,5 +1,7 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import type { Host } from "../host/machines/host.ts";
+import { optionsOnHost } from "../host/optionsOnHost.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
 import { labelInputs, withFingerprint } from "../internal/pulumi/labels.ts";
@@ -8,6 +10,12 @@ import { networkOutputs } from "./docker/outputs.ts";
 import { poolProblem, poolsOf } from "./docker/pools.ts";
 
 export interface BridgeNetworkArgs {
+  /**
+   * The host whose engine gets the network. The package declares one connection for each host, which
+   * waits for that host's {@link DockerEngine}.
+   * @default - the engine of the component's provider
+   */
+  readonly host?: Host;
   /** The network's name on the engine, as `docker network ls` shows it. */
   readonly networkName: pulumi.Input<string>;
   /**
@@ -89,7 +97,8 @@ export class BridgeNetwork extends pulumi.ComponentResource {
   readonly gateway: pulumi.Output<string>;
 
   constructor(name: string, args: BridgeNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:BridgeNetwork", name, {}, componentOptions(opts, [], NETWORK_TYPE));
+    const placed = optionsOnHost(args.host, opts);
+    super("dockernet:index:BridgeNetwork", name, {}, componentOptions(placed, [], NETWORK_TYPE));
     const { subnet, gateway, ipRange, ipv6, options, providerInputs } = args;
     const hasIpv6 = ipv6 !== undefined || providerInputs?.ipv6 === true;
     const misread = providerInputs ? [options, providerInputs] : [options];
@@ -112,7 +121,7 @@ export class BridgeNetwork extends pulumi.ComponentResource {
         labels: labelInputs(withFingerprint(args.labels, misread)),
         ...providerInputs,
       },
-      opts,
+      placed,
       providerInputs ? ["options", "ipamConfigs"] : ["options"],
     );
 

@@ -1,4 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { Host } from "../host/machines/host.ts";
+import { optionsOnHost } from "../host/optionsOnHost.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
 import { labelInputs } from "../internal/pulumi/labels.ts";
@@ -11,6 +13,12 @@ import { poolProblem, poolsOf } from "./docker/pools.ts";
 const MODES = ["bridge", "private", "vepa"] as const;
 
 export interface MacvlanNetworkArgs {
+  /**
+   * The host whose engine gets the network. The package declares one connection for each host, which
+   * waits for that host's {@link DockerEngine}.
+   * @default - the engine of the component's provider
+   */
+  readonly host?: Host;
   /** The network's name on the engine, as `docker network ls` shows it. */
   readonly networkName: pulumi.Input<string>;
   /**
@@ -77,7 +85,8 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
   readonly gateway: pulumi.Output<string>;
 
   constructor(name: string, args: MacvlanNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(opts, [], NETWORK_TYPE));
+    const placed = optionsOnHost(args.host, opts);
+    super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(placed, [], NETWORK_TYPE));
     const { networkName, ipRange, mode = "bridge" } = args;
     const parent = checked(this, args.parent, interfaceNameProblem);
     const pools = checked(
@@ -96,7 +105,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
         ipamConfigs: pools,
         labels: labelInputs(args.labels),
       },
-      opts,
+      placed,
     );
 
     const outputs = networkOutputs(network, args.networkName, pools);

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { main } from "@pulumi/pulumi/provider/index.js";
+import { treatCallsAsOneProgram } from "../internal/pulumi/sdk.ts";
 import { constructing, DockernetProvider } from "./provider.ts";
 
 // When one output fails, Pulumi's SDK aborts every component that is being created. This listener
@@ -11,4 +12,5 @@ process.on("unhandledRejection", (error) => {
   }
 });
 
+treatCallsAsOneProgram();
 void main(new DockernetProvider(), process.argv.slice(2));

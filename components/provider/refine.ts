@@ -30,6 +30,7 @@ const SSH_FIELDS = [
   "keyFile",
   "name",
   "node",
+  "privateAddress",
   "slowness",
   "sudo",
 ];

@@ -195,7 +195,9 @@ describe("the npm package", function () {
     const entries = Object.keys(manifest.exports).map((entry) => join("dockernet", entry));
     const find = `[${JSON.stringify(entries)}].flat().map((entry) => fileURLToPath(import.meta.resolve(entry)))`;
     const esm = `import { fileURLToPath } from "node:url"; console.log(JSON.stringify(${find}))`;
-    const files = ["dist/index.js", "package.json"].map((file) => join(installed.unpacked, file));
+    const files = ["dist/index.js", "dist/provider/mocks.js", "package.json"].map((file) =>
+      join(installed.unpacked, file),
+    );
     assert.deepEqual(JSON.parse(await node("--input-type=module", "--eval", esm)), files);
     const cjs = `console.log(JSON.stringify(${JSON.stringify(entries)}.map((entry) => require.resolve(entry))))`;
     assert.deepEqual(JSON.parse(await node("--input-type=commonjs", "--eval", cjs)), files);
@@ -411,20 +413,20 @@ describe("the npm package", function () {
       Object.keys(resources),
       offered.map(({ name }) => `dockernet:index:${name}`),
     );
-    for (const { name, text, argsType, members } of offered) {
+    for (const { name, text, argsTypes, members } of offered) {
       const { description, inputProperties, requiredInputs, properties } =
         resources[`dockernet:index:${name}`];
       assert.equal(description, text);
-      const all = nonComponentExportsOf(api).find((type) => type.name === argsType)?.members ?? [];
-      const args = all.filter((each) => !OMITTED_FIELDS[name]?.includes(each.name));
-      assert.deepEqual(Object.keys(inputProperties).sort(), args.map((each) => each.name).sort());
-      assert.deepEqual(
-        [...requiredInputs].sort(),
-        args
-          .filter(({ byDefault }) => byDefault === undefined)
-          .map((each) => each.name)
-          .sort(),
+      const forms = argsTypes.map(
+        (argsType) =>
+          nonComponentExportsOf(api).find((type) => type.name === argsType)?.members ?? [],
       );
+      const args = forms.flat().filter((each) => !OMITTED_FIELDS[name]?.includes(each.name));
+      const names = [...new Set(args.map((each) => each.name))].sort();
+      const isRequired = (argument: string) =>
+        forms.every((form) => form.some((each) => each.name === argument && !each.byDefault));
+      assert.deepEqual(Object.keys(inputProperties).sort(), names);
+      assert.deepEqual([...requiredInputs].sort(), names.filter(isRequired));
       for (const { name: argument, meaning, byDefault } of args) {
         const said = squeezed(inputProperties[argument].description);
         assert.ok(said.startsWith(squeezed(meaning)), `${name}.${argument}`);
@@ -458,8 +460,8 @@ describe("the npm package", function () {
 
   it("requires at most three arguments per component, apart from a list of exceptions", () => {
     const types = nonComponentExportsOf(api);
-    const required = componentsOf(api).map(({ name, argsType }) => {
-      const args = types.find((type) => type.name === argsType)?.members ?? [];
+    const required = componentsOf(api).map(({ name, argsTypes: [shortest] }) => {
+      const args = types.find((type) => type.name === shortest)?.members ?? [];
       return [
         name,
         args.filter(({ byDefault }) => byDefault === undefined).map((each) => each.name),
@@ -472,7 +474,6 @@ describe("the npm package", function () {
       OverlayNetwork: ["networkName", "subnet", "engines", "clusterToken"],
       PracticeNode: ["containerName", "image", "network", "address", "userKey"],
       Reachability: ["from", "to", "port", "expect"],
-      SwarmService: ["serviceName", "manager", "clusterId", "image"],
     });
   });
 });

@@ -10,6 +10,9 @@ import { compileVersions } from "../support/released/types.ts";
 const REPORT = "docs/reference/api.txt";
 const reportAt = (commit: string) => run("git", ["show", `${commit}:${REPORT}`], { cwd: PROJECT });
 
+/** Arguments that accept more than in the newest release. Empty this list at each release. */
+const WIDENED = ["read HitCounterArgs.names", "read HostScriptArgs.script"];
+
 const CHANGES = [
   ["interface A { a: string }", "interface A { a: string; b?: 1 }", []],
   ["interface A { a: string }", "interface A { a: string; b: 1 }", ["pass A"]],
@@ -38,8 +41,8 @@ describe("the exported types", function () {
     });
   });
 
-  it("can be read and passed as in the newest release", () => {
-    assert.deepEqual(breaks("released", "current"), []);
+  it("can be read and passed as in the newest release, apart from the changelog's wider types", () => {
+    assert.deepEqual(breaks("released", "current"), WIDENED);
   });
 
   for (const [index, [former, current, expected]] of CHANGES.entries()) {

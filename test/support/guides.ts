@@ -45,3 +45,13 @@ const [beginning, forProgram, forLabs] = blocksOfGuide("teams.md").slice(-3);
 
 /** The two forms of the script in "A CI job". */
 export const CI_JOBS = { program: `${beginning}${forProgram}`, labs: `${beginning}${forLabs}` };
+
+const [, ownProgram = ""] = readFileSync(join(PROJECT, "README.md"), "utf8").split(
+  /^## In your own program$/m,
+);
+
+/** The first program of the README's "In your own program", and the commands that run it. */
+export const README_PROGRAM = {
+  text: blocksIn(ownProgram, "ts")[0] ?? assert.fail("the README has no program"),
+  commands: blocksIn(ownProgram, "sh")[0] ?? assert.fail("the README has no commands"),
+};

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { Host } from "../../host/HostScript.ts";
+import type { Host, SshHost } from "../../host/HostScript.ts";
 import type { EtcdArchive, EtcdPackage } from "./settings.ts";
 
 /** Settings of etcd members that can be changed without replacing the cluster. */
@@ -125,4 +125,20 @@ export interface EtcdClusterArgs extends EtcdSettings {
    * @default 365
    */
   readonly certificateDays?: pulumi.Input<number>;
+}
+
+export interface EtcdOfHostsArgs
+  extends Omit<EtcdClusterArgs, "members">,
+    Pick<EtcdMemberPlace, "clientPort" | "peerPort"> {
+  /**
+   * The hosts of the members, by the member's name. Each member listens on the `privateAddress` of
+   * its host, or else on its SSH address. A change acts as a change of `members`.
+   */
+  readonly hosts: Readonly<Record<string, SshHost>>;
+  /**
+   * The beginning of each member's name, such as `dev-`. Clusters that share a host need their own
+   * names and ports. A new prefix renames every member, so choose it before the first `up`.
+   * @default - none
+   */
+  readonly memberPrefix?: string;
 }

@@ -1,13 +1,13 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { refuseDeadEtcdLeavers } from "../../host/access/leavers.ts";
-import { isGone } from "../../host/machines/host.ts";
+import { clusterAddressOf, isGone } from "../../host/machines/host.ts";
 import { checked } from "../../internal/pulumi/checked.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
 import { refusal } from "../../internal/pulumi/sdk.ts";
 import { urlVariable } from "../../internal/pulumi/urlVariable.ts";
 import { wholeNumberProblem } from "../../internal/util/numbers.ts";
 import { PORTS } from "../../internal/util/ports.ts";
-import type { EtcdClusterArgs, EtcdClusterMember } from "./args.ts";
+import type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs } from "./args.ts";
 import { flagsProblem } from "./flags.ts";
 import {
   etcdClusterSizeProblem,
@@ -45,10 +45,11 @@ export interface Cluster
 export function validateCluster(
   component: pulumi.Resource,
   name: string,
-  args: EtcdClusterArgs,
+  args: EtcdClusterArgs | EtcdOfHostsArgs,
   options: pulumi.ResourceOptions,
 ): Cluster {
-  const { members, source, enableV2, tls = true, continueFrom = "" } = args;
+  const members = membersOf(component, args);
+  const { source, enableV2, tls = true, continueFrom = "" } = args;
   const { rotation = "", certificateDays: days = 365 } = args;
   // The archive's URL is the only part of `source` that may be a Pulumi output. Split the URL
   // off, so that the rest can be validated synchronously.
@@ -89,6 +90,27 @@ export function validateCluster(
     tokenPrefix: checked(component, args.tokenPrefix ?? "etcd-cluster", prefixProblem),
     installation: { ...sourceVariables(release, enableV2), ...urlVariable(component, "etcd", url) },
   };
+}
+
+function membersOf(
+  component: pulumi.Resource,
+  args: Partial<EtcdClusterArgs & EtcdOfHostsArgs>,
+): readonly EtcdClusterMember[] {
+  const { members, hosts, memberPrefix, clientPort, peerPort } = args;
+  const isForHosts = [hosts, memberPrefix, clientPort, peerPort].some((each) => each !== undefined);
+  if (members && !isForHosts) return members;
+  if (members || !hosts) {
+    const problem =
+      "expected either the argument hosts or members; memberPrefix, clientPort and peerPort go with hosts";
+    throw refusal(problem, component);
+  }
+  return Object.entries(hosts).map(([hostName, host]) => ({
+    memberName: `${memberPrefix ?? ""}${hostName}`,
+    host,
+    address: clusterAddressOf(host),
+    clientPort,
+    peerPort,
+  }));
 }
 
 function survivorProblem(name: string, members: readonly EtcdClusterMember[]): string | undefined {

@@ -19,6 +19,12 @@ export interface SshHost {
    */
   readonly connection: PinnedConnection;
   /**
+   * The IPv4 address at which the other `hosts` of a cluster reach this host, such as the private
+   * address of a cloud VM.
+   * @default - the address of `connection`
+   */
+  readonly privateAddress?: pulumi.Input<string>;
+  /**
    * A stable id for a machine whose address may change. Use any fixed string for a new host, and
    * the machine's first address for a host that is already deployed. A VM that the program creates
    * needs `resource` instead.
@@ -141,3 +147,6 @@ export function trustIdOf(resource: pulumi.CustomResource): void {
 }
 
 export const hasTrustedId = (resource: pulumi.CustomResource): boolean => trusted.has(resource);
+
+export const clusterAddressOf = (host: SshHost): pulumi.Input<string> =>
+  host.privateAddress ?? host.connection.host;

@@ -36,7 +36,9 @@ export async function serveImages(address: string) {
     return digest;
   };
   const server = createServer(async (request, response) => {
-    const [, name = ""] = /^\/v2\/(\w+)\/manifests\/latest/.exec(request.url ?? "") ?? [];
+    // As a mirror of Docker Hub, the registry has one image for all tags of a name.
+    const [, name = ""] =
+      /^\/v2\/(?:library\/)?(\w+)\/manifests\/[\w.-]+$/.exec(request.url ?? "") ?? [];
     if (images.has(name)) request.url = `/v2/${name}/manifests/${await digestOf(name)}`;
     registry(blobs)(request, response);
   });
@@ -62,6 +64,8 @@ export async function serveImages(address: string) {
      * each host. The forwarding needs only systemd, and survives reboots.
      */
     connect: forwarding(`${address}:${port}`),
+    /** A script that makes this registry the mirror of Docker Hub for a host's future engine. */
+    mirror: `mkdir -p /etc/docker; echo '{"registry-mirrors": ["http://${ON_HOST}"]}' >/etc/docker/daemon.json`,
     close: () => server.close().closeAllConnections(),
   };
 }

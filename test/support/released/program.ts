@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Checkout } from "./checkout.ts";
 
@@ -13,18 +13,21 @@ interface Surroundings {
   readonly image: string;
 }
 
+/** The pages on which releases show a container on this machine. */
+const PAGES = ["README.md", "docs/reference/Container.md"];
+
 /**
- * Writes the example program from a release's README into a folder next to the clone. The program
+ * Writes the example program from a release's manual into a folder next to the clone. The program
  * imports the components in the way that the release documents.
  */
 export function writeProgram(
   { folder }: Checkout,
   { name, block, port, image }: Surroundings,
 ): void {
-  const [, shown = assert.fail("the README has no program")] =
-    /```ts\n((?:(?!```).)*new BridgeNetwork.*?)```/s.exec(
-      readFileSync(join(folder, "README.md"), "utf8"),
-    ) ?? [];
+  const pages = PAGES.map((page) => join(folder, page)).filter(existsSync);
+  const manual = pages.map((page) => readFileSync(page, "utf8")).join("\n");
+  const [, shown = assert.fail("the manual has no program")] =
+    /```ts\n((?:(?!```).)*(?:new BridgeNetwork|"my-web").*?)```/s.exec(manual) ?? [];
   const others = { "my-": `${name}-`, "172.30.5": block, "8080": String(port) };
   const placed = Object.entries(others).reduce(
     (program, [from, to]) => program.replaceAll(from, to),

@@ -35,6 +35,7 @@ const end = (address: string, name = "veth") => ({
 const first = end("192.168.1.1/24");
 const secret = { name: "token", content: "b" };
 const network = { networkName: "n", subnet: "172.30.5.0/24" };
+const volume = { name: "rows", path: "/data" };
 const inSwarm = { manager: host, clusterId: "c1" };
 const { ca, client, members: issued } = readCertificates(issuedCertificates());
 const credentials = {
@@ -129,6 +130,7 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     },
     [{ timeoutSec: Number.NaN }, "timeoutSec"],
     [{ timeoutSec: -1 }, "timeoutSec"],
+    [{ script: "missing.sh" }, "missing.sh"],
     ...notAmounts((bootSec) => ({ host: { ...host, bootSec } })),
     ...notAmounts((slowness) => ({ host: { ...host, slowness } })),
   ],
@@ -154,6 +156,10 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     ...notWhole("quorumTimeoutSec"),
     ...notWhole("certificateDays"),
     [{ members: [] }, "0"],
+    [{ members: undefined }, "hosts"],
+    [{ hosts: { a: host } }, "hosts"],
+    [{ clientPort: 2479 }, "clientPort"],
+    [{ members: undefined, hosts: { a: host }, memberPrefix: "a b" }, "a b"],
     [{ members: eight(member) }, "8"],
     [{ members: [member(1), member(2, { memberName: "m1" })] }, "m1"],
     [{ members: [member(1), member(2, { address: "10.0.0.1" })] }, "10.0.0.1:2379"],
@@ -211,6 +217,8 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     { nodes: [node(1)], dataPort: 4789, pools: ["10.20.0.0/16"] },
     [{ nodes: [node(1, { role: "worker" })] }, "manager"],
     [{ nodes: eight(node) }, "8"],
+    [{ hosts: { a: host } }, "hosts"],
+    [{ nodes: undefined, hosts: { a: { ...host, privateAddress: "eth1" } } }, "eth1"],
     [{ nodes: [node(1), node(2, { nodeName: "n1" })] }, "n1"],
     [{ nodes: [node(1), node(2, { address: "10.0.0.1" })] }, "10.0.0.1"],
     [{ nodes: [node(1, { nodeName: "a b" })] }, "a b"],
@@ -226,6 +234,11 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
   SwarmService: [
     { serviceName: "web", image: "sha256:0", ...inSwarm },
     [{ serviceName: "a b" }, "a b"],
+    [{ manager: undefined }, "cluster"],
+    [{ dataNode: "a" }, "volume"],
+    [{ volume, dataNode: "a b" }, "a b"],
+    [{ volume, dataNode: "a", volumePerNode: true }, "volumePerNode"],
+    [{ volume, replicas: 2, maxPerNode: 1 }, "volumePerNode"],
     ...notWhole("healthTimeoutSec"),
     ...notWhole("maxPerNode"),
     ...notAmounts((delaySec) => ({ update: { delaySec } })),

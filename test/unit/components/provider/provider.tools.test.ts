@@ -222,6 +222,15 @@ describe("the Pulumi provider that offers the components to other languages", ()
     assert.ok(inputsOf(seen, "command:remote:Command", "other@node1"));
   });
 
+  it("takes hosts for a swarm, that swarm for a network, and a host for a container", async () => {
+    const { urn: cluster } = await make("SwarmCluster", { hosts: { node1: SSH } }, "swarm");
+    await make("SwarmNetwork", { networkName: "demo", cluster }, "demo");
+    assert.match(String(inputsOf(seen, "command:remote:Command", "demo").stdin), /^CLUSTER='c1'$/m);
+    for (const name of ["one", "two"])
+      await make("Container", { ...INPUTS.Container, host: SSH }, name);
+    assert.equal(seen.filter(({ type }) => type === "pulumi:providers:docker").length, 1);
+  });
+
   it("passes the protect and aliases options on to the component", async () => {
     const protect = true;
     await make("BridgeNetwork", INPUTS.BridgeNetwork ?? {}, "net", {

@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import { quote } from "../../../components/internal/util/quote.ts";
+import { naming } from "../../support/assertions.ts";
+import { writeFiles } from "../../support/compose/projects.ts";
+import { README_PROGRAM } from "../../support/guides.ts";
+import { visit } from "../../support/hosts/application.ts";
+import { bareHostsOfSuite, isAsItWas } from "../../support/hosts/bareHosts.ts";
+import { makeTeam } from "../../support/hosts/colleague.ts";
+import { makeShopOwner, type ShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
+import { PEERS } from "../../support/package/installed.ts";
+import { conclusivePreview } from "../../support/stacks/previews.ts";
+
+const HOSTS = ["h1", "h2"];
+const PORTS = {
+  dev: { etcdPort: 2379, counterPort: 5000, nginxPort: 80 },
+  prod: { etcdPort: 2479, counterPort: 5001, nginxPort: 8080 },
+};
+type StackName = keyof typeof PORTS;
+
+describe("the README's own program, as dev and prod on the same two bare hosts", function () {
+  this.timeout(1_200_000);
+  this.bail(true);
+  const hosts = bareHostsOfSuite("trixie");
+  let owner: ShopOwner;
+  let bare: string[][];
+
+  const urlOf = (port: number) => `http://${hosts().sshAddress("h1")}:${port}/`;
+  const settle = (stack: StackName, settings: object) => {
+    const words = Object.entries(settings).map((pair) => `--plaintext ${quote(pair.join("="))}`);
+    return owner.runs(`pulumi config set-all --stack ${stack} ${words.join(" ")}`);
+  };
+  const isUnchanged = (stack: StackName) =>
+    conclusivePreview(() => owner.runs(`pulumi up --yes --stack ${stack} --expect-no-changes`));
+
+  before(async () => {
+    owner = await makeShopOwner("owner", makeTeam(), hosts(), await tarballOf());
+    for (const host of HOSTS) await hosts().on(host, hosts().registry.mirror);
+    bare = await Promise.all(HOSTS.map(hosts().contents));
+    // Pulumi's own template is a download, so the package's template provides the project's files.
+    await owner.runs(`tar -xf ../dockernet.tgz -C ..
+      pulumi new ~/package/template --generate-only --yes --name shop
+      npm install ../dockernet.tgz ${PEERS.join(" ")}`);
+    writeFiles(owner.home, { "shop/index.ts": README_PROGRAM.text });
+  });
+  after(() => owner?.remove());
+
+  for (const stack of ["dev", "prod"] as const) {
+    it(`deploys ${stack} with one up, counts visits, and is unchanged at the second up`, async () => {
+      const logins = hosts().settings.flatMap(({ address, hostKey }, index) => [
+        [`node${index + 1}`, address],
+        [`node${index + 1}Key`, hostKey],
+      ]);
+      await owner.runs(`pulumi stack init ${stack}`);
+      await settle(stack, { ...Object.fromEntries(logins), ...PORTS[stack] });
+      console.log(await owner.runs(`pulumi up --yes --stack ${stack}`));
+
+      const counter = urlOf(PORTS[stack].counterPort);
+      assert.deepEqual([await visit(counter), await visit(counter)], [1, 2]);
+      assert.equal((await fetch(urlOf(PORTS[stack].nginxPort))).status, 200);
+      const names = `docker ps --format {{.Names}} --filter name=${stack} | sort`;
+      assert.deepEqual(await Promise.all(HOSTS.map((host) => hosts().on(host, names))), [
+        `${stack}-nginx\nshop-${stack}-hits-web`,
+        `shop-${stack}-hits-redis`,
+      ]);
+      await isUnchanged(stack);
+    });
+  }
+
+  for (const [setting, holder] of [
+    ["etcdPort", "shop/dev"],
+    ["nginxPort", "dev-nginx"],
+  ] as const) {
+    it(`names ${holder} in a preview in which prod gets the ${setting} of dev`, async () => {
+      await settle("prod", { [setting]: PORTS.dev[setting] });
+      const { code, printed } = await owner.tries("pulumi preview --stack prod");
+      await settle("prod", PORTS.prod);
+      console.log(printed);
+      assert.notEqual(code, 0);
+      naming(holder)({ message: printed });
+    });
+  }
+
+  it("keeps prod running when dev, which has installed Docker and made the swarm, is destroyed", async () => {
+    console.log(await owner.runs("pulumi destroy --yes --stack dev"));
+    assert.equal(await visit(urlOf(PORTS.prod.counterPort)), 3);
+    await isUnchanged("prod");
+  });
+
+  it("leaves both hosts as they were when prod is destroyed too", async () => {
+    console.log(await owner.runs("pulumi destroy --yes --stack prod"));
+    for (const [index, host] of HOSTS.entries()) await isAsItWas(hosts(), host, bare[index] ?? []);
+  });
+});
