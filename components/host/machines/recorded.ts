@@ -1,6 +1,6 @@
 import { parseSshOptions } from "../../internal/shell/providerShell.ts";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
-import { StepIdRecord } from "../../internal/state/records/script.ts";
+import { ManagerRecord, StepIdRecord } from "../../internal/state/records/script.ts";
 import { VmRecord } from "../../internal/state/records/vm.ts";
 import {
   DOCKER_PROVIDER,
@@ -50,7 +50,7 @@ function machineOfCommand(resource: StoredResource): Machine | undefined {
   if (typeof login?.host !== "string") return undefined;
   const vm = VmRecord.read(resource);
   // The triggers of a host that Pulumi manages do not begin with the host's identity.
-  const identity = vm ? undefined : triggers[0];
+  const identity = vm ? undefined : (ManagerRecord.read(resource)?.identity ?? triggers[0]);
   return {
     address: login.host,
     port: login.port ?? 22,

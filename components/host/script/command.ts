@@ -13,7 +13,7 @@ import { isGone, type SshHost } from "../machines/host.ts";
 import { machineOf } from "../machines/recorded.ts";
 import type { Step } from "./step.ts";
 import { triggersOf } from "./triggers.ts";
-import { aliasOfTwin } from "./twin.ts";
+import { acceptedTwinOf } from "./twin.ts";
 
 /** Time limit for undoing an `up` that timed out, in seconds. */
 const UNDO_SEC = 30;
@@ -39,10 +39,13 @@ export function declareCommand(
 ): Command {
   const { host, resourceName } = step;
   const inputs = inputsOf(step, repairs);
-  const twin = aliasOfTwin(step, opts ?? {});
-  const own = optionsOf(step, Object.keys(inputs), opts?.parent, twin);
+  const twin = acceptedTwinOf(step, opts ?? {});
+  const twinAlias = twin.then((found) => found?.urn ?? {});
+  const own = optionsOf(step, Object.keys(inputs), opts?.parent, twinAlias);
   const options = pulumi.mergeOptions(opts, own);
-  const triggers = checkMachine(step, options, checkLogin).then(() => triggersOf(step));
+  const triggers = checkMachine(step, options, checkLogin).then(async () =>
+    triggersOf(step, await twin),
+  );
   const all = { ...inputs, triggers: triggers as pulumi.Input<unknown[]> };
   if (host.kind === "local") return new local.Command(resourceName, all, options);
   return remoteCommand(resourceName, host, all, pulumi.mergeOptions(optionsOnVm(step), options));
@@ -82,7 +85,7 @@ function optionsOf(
   { args, name, lastRun }: Step,
   inputNames: string[],
   parent: pulumi.Resource | undefined,
-  twin: Promise<string | pulumi.Alias>,
+  twinAlias: Promise<string | pulumi.Alias>,
 ): pulumi.CustomResourceOptions {
   return {
     deleteBeforeReplace: !args.overlaps,
@@ -90,7 +93,7 @@ function optionsOf(
     // but changing it must not cause an update. A replacement still uses the new `create` command,
     // despite `ignoreChanges`.
     ...(args.hasExisted !== undefined && { ignoreChanges: ["create"] }),
-    aliases: [{ parent: firstReleaseParentUrn(name, parent, lastRun) }, twin],
+    aliases: [{ parent: firstReleaseParentUrn(name, parent, lastRun) }, twinAlias],
     ...(args.secretOutput && { additionalSecretOutputs: ["stdout", "stderr"] }),
     ...(args.once && { ignoreChanges: inputNames }),
   };

@@ -1,5 +1,6 @@
 import { pathToFileURL } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
+import { withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import {
@@ -8,7 +9,7 @@ import {
   readScript,
   withoutComments,
 } from "../../internal/shell/scriptText.ts";
-import { StepIdRecord } from "../../internal/state/records/script.ts";
+import { ManagerRecord, StepIdRecord } from "../../internal/state/records/script.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { lastRunOf, resourceNameOf, type Variables } from "../access/lastRun.ts";
 import {
@@ -68,6 +69,7 @@ export function describeStep(
   const given: Variables = {
     ...args.variables,
     ...vmVariables(host, holder),
+    ...managerVariables(args, host),
     ...builtInVariables(name, script, args.expected),
   };
   const variables = withSecretNames(given, args.secretOutput === true, lastRun);
@@ -100,6 +102,25 @@ export function describeStep(
     holder,
     whereabouts: lastRun.then((last) => whereaboutsOf(host, holder, last)),
   };
+}
+
+/** True if every manager of a cluster sees the script's object, so that any manager may run the script. */
+export const livesOnCluster = ({ spansHosts, livesOn = [] }: HostScriptArgs): boolean =>
+  spansHosts === true && livesOn.length > 0;
+
+/**
+ * Returns the host's contribution to a script's triggers. The address of a host that Pulumi manages
+ * is left out, because a replacement would connect to the old host, which may no longer exist. Any
+ * other address may be a floating address, which is not what the script's object lives on.
+ */
+export const hostIdentityOf = (host: Host): pulumi.Input<string>[] =>
+  host.kind === "ssh" && !host.resource
+    ? [host.identity ?? withoutDependencies(host.connection.host)]
+    : [];
+
+function managerVariables(args: HostScriptArgs, host: Host): Variables {
+  const [identity] = hostIdentityOf(host);
+  return identity !== undefined && livesOnCluster(args) ? ManagerRecord.write({ identity }) : {};
 }
 
 function readOrRefuse(name: string, script: URL, parent: pulumi.Resource | undefined): string {

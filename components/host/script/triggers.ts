@@ -4,9 +4,8 @@ import { gatedExceptInPreview, withoutDependencies } from "../../internal/pulumi
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { variablesUnchanged } from "../access/lastRun.ts";
-import type { Host } from "../machines/host.ts";
 import type { HostScriptArgs } from "./args.ts";
-import type { Step } from "./step.ts";
+import { hostIdentityOf, livesOnCluster, type Step } from "./step.ts";
 
 // A script's triggers are the values whose change makes Pulumi run `down`, and then `up`.
 
@@ -21,22 +20,15 @@ export function identityOf(args: HostScriptArgs): pulumi.Input<string>[] {
   });
 }
 
-/**
- * Returns the host's contribution to a script's triggers. The address of a host that Pulumi manages
- * is left out, because a replacement would connect to the old host, which may no longer exist. Any
- * other address may be a floating address, which is not what the script's object lives on.
- */
-const hostIdentityOf = (host: Host): pulumi.Input<string>[] =>
-  host.kind === "ssh" && !host.resource
-    ? [host.identity ?? withoutDependencies(host.connection.host)]
-    : [];
-
-export async function triggersOf(step: Step): Promise<Triggers> {
+export async function triggersOf(step: Step, twin: ScriptRun | undefined): Promise<Triggers> {
   const triggers = [...hostIdentityOf(step.host), ...identityOf(step.args)];
-  const last = await step.lastRun;
+  const last = (await step.lastRun) ?? twin;
   if (!last?.triggers) return triggers;
   const recorded = [...last.triggers];
   if (step.holder) return onVm(step, last, recorded, triggers);
+  // Another manager changes nothing for an object of the cluster.
+  if (livesOnCluster(step.args) && (await hasSameIdentity(step, last)))
+    return keeping(recorded, triggers);
   // If a release has added variables to the end of `identity` or has removed some, the script still
   // manages the same object. So the list keeps its recorded length until a value changes.
   const keepsLength = recorded.length !== triggers.length && (await hasSameIdentity(step, last));
@@ -60,8 +52,17 @@ async function onVm(
   const mustRemove =
     whereabouts === "on former host" ||
     (whereabouts === "here" && !(await hasSameIdentity(step, last)));
-  const isAsRecorded = isDeepStrictEqual(await valueIfKnown(triggers), recorded);
+  if (!mustRemove) return keeping(recorded, triggers);
   // The recorded triggers may be older than the last run, and so equal the new values by chance.
-  if (mustRemove) return isAsRecorded ? [...triggers, "again"] : triggers;
-  return isAsRecorded ? triggers : gatedExceptInPreview(recorded, triggers);
+  return (await areAsRecorded(triggers, recorded)) ? [...triggers, "again"] : triggers;
 }
+
+/** Returns the recorded values, with the dependencies of `triggers`. */
+async function keeping(recorded: unknown[], triggers: pulumi.Input<string>[]): Promise<Triggers> {
+  return (await areAsRecorded(triggers, recorded))
+    ? triggers
+    : gatedExceptInPreview(recorded, triggers);
+}
+
+const areAsRecorded = async (triggers: Triggers, recorded: unknown[]): Promise<boolean> =>
+  isDeepStrictEqual(await valueIfKnown(triggers), recorded);

@@ -10,7 +10,7 @@ import { type ScriptRun, scriptRunOf } from "../../internal/state/scriptRun.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { nameIn, parentUrn, typesIn } from "../../internal/util/urn.ts";
 import { variablesUnchanged } from "../access/lastRun.ts";
-import { type Step, stepIdOf } from "./step.ts";
+import { livesOnCluster, type Step, stepIdOf } from "./step.ts";
 
 // A script accepts the object that an earlier run has made. So a script with a new resource name
 // would adopt the object of its former self, its *twin*, which Pulumi then deletes with the object.
@@ -18,20 +18,20 @@ import { type Step, stepIdOf } from "./step.ts";
 const declaredNames = perRun(() => new Set<string>());
 
 /**
- * Returns the alias that makes Pulumi take a new script for its twin, or an empty alias. Rejects if
- * the script has a twin, and the program has not said that the two are one resource.
+ * Returns the twin that Pulumi must take for a new script, if there is a twin. Rejects unless the
+ * two are one resource.
  */
-export async function aliasOfTwin(
+export async function acceptedTwinOf(
   step: Step,
   opts: pulumi.CustomResourceOptions,
-): Promise<string | pulumi.Alias> {
+): Promise<ScriptRun | undefined> {
   declaredNames().add(step.resourceName);
   const twin = await twinOf(step, opts);
-  if (!twin) return {};
+  if (!twin) return undefined;
   // A host's `name` is part of the resource's name, and a program cannot give a child an alias.
   const hasOnlyOtherHostName = hasStepId(twin, step.name, step);
   // After a failed update, Pulumi no longer passes a component's aliases on to its children.
-  if (hasOnlyOtherHostName || (await isAliasedTo(twin, step, opts))) return twin.urn;
+  if (hasOnlyOtherHostName || (await isAliasedTo(twin, step, opts))) return twin;
   const problem =
     `${step.resourceName} would take over the object of ${nameOf(twin)}, and Pulumi would then ` +
     `delete ${nameOf(twin)} with that object.\n${await adviceFor(twin, step, opts.parent)}`;
@@ -67,9 +67,7 @@ function identityOf({ args }: Step, parent?: pulumi.Resource): readonly string[]
 
 async function isInSamePlace(run: ScriptRun, step: Step): Promise<boolean> {
   const { host, args } = step;
-  // Every manager of a cluster sees the object. If only the manager changes, the step keeps its name.
-  const livesOnCluster = args.spansHosts === true && Boolean(args.livesOn?.length);
-  if (livesOnCluster && !hasStepId(run, step.name, step)) return true;
+  if (livesOnCluster(args)) return true;
   if (host.kind === "local" || !run.connection) return host.kind === "local" && !run.connection;
   const endpoint = await valueIfKnown([host.connection.host, host.connection.port ?? 22]);
   return isDeepStrictEqual(endpoint, [run.connection.host, run.connection.port ?? 22]);

@@ -26,7 +26,7 @@ create_swarm() {
 }
 
 # Prints a pool that is clear of the nodes' networks, or nothing if the default pool is clear. The
-# choice cannot wait for the first overlay, because a new swarm gives its network `ingress` a subnet.
+# choice cannot wait for an overlay, because a new swarm gives its network `ingress` a subnet.
 print_spare_pool() {
   local networks address pool
   networks=$(list_host_networks) || exit

@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import * as current from "../../../components/index.ts";
-import { naming } from "../../support/assertions.ts";
+import { eventually, naming } from "../../support/assertions.ts";
 import { IMAGES, released } from "../../support/container/rig.ts";
-import { makeTwoHosts, type NodeName, type TwoHosts } from "../../support/container/twoHosts.ts";
+import {
+  makeTwoHosts,
+  NODE_NAMES,
+  type NodeName,
+  type TwoHosts,
+} from "../../support/container/twoHosts.ts";
 
 type Args = Partial<current.ServiceOfClusterArgs>;
 
@@ -46,7 +51,10 @@ describe("a swarm service on two nodes", function () {
   afterEach(async () => {
     await two.up(swarm);
     await two.stack.removeConfig("dockernet:discardData");
-    await two.onEach("docker container prune --force; docker volume prune --force");
+    // A removed service's tasks take a moment to stop.
+    const tidying =
+      "docker volume prune --force >/dev/null; docker volume ls --quiet; docker ps -aq";
+    await eventually(async () => assert.deepEqual(await two.onEach(tidying), ["", ""]));
   });
   after(() => two?.remove());
 
@@ -121,6 +129,28 @@ describe("a swarm service on two nodes", function () {
     await two.up(renamed);
     assert.deepEqual(await tasks(), before);
     await two.unchanged(renamed);
+  });
+
+  it("keeps its task and its network when another manager runs its steps", async () => {
+    const onManager = (manager: NodeName) => () => {
+      const named = (name: NodeName) => ({ ...two.hosts[name], name });
+      const nodes = NODE_NAMES.map((nodeName) => ({
+        nodeName,
+        address: two.addressOf(nodeName),
+        host: two.hosts[nodeName],
+        role: "manager" as const,
+      }));
+      const { clusterId } = new current.SwarmCluster("swarm", { nodes });
+      const inSwarm = { manager: named(manager), clusterId };
+      const { networkName } = new current.SwarmNetwork("net", { networkName: "net", ...inSwarm });
+      new current.SwarmService("db", { ...service, ...inSwarm, networks: [networkName] });
+    };
+    await two.up(onManager("a"));
+    const before = await tasks();
+    await two.up(onManager("b"));
+    assert.deepEqual(await tasks(), before);
+    await two.unchanged(onManager("b"));
+    await two.up(onManager("a"));
   });
 
   it("is refused after a rename of the stack, until its volume has the former name", async () => {

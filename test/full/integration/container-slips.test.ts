@@ -75,7 +75,7 @@ describe("a container whose image has a health check that fails", function () {
   this.timeout(300_000);
   const image = "dockernet-test/keeper:sick";
   const sick = (args: Program["args"] = {}): Program => ({
-    args: { image, stayUpSec: 1, ...args },
+    args: { image, stayUpSec: 1, healthTimeoutSec: 5, ...args },
   });
   const checkOf = () => rig.inspect("{{index .Config.Healthcheck.Test 0}}");
   let rig: Rig;

@@ -73,12 +73,12 @@ describe("an etcd pair of 1.4.0, on VMs whose ids are paths that come back", fun
     await replaceEtcdVm(project(), { vm: "e2", order: "old first", former: "alive", id: "path" });
   });
 
-  it("warns of the last copy while the other member has not joined, and then stops", async () => {
+  it("refuses the loss of the last copy while the other member has not joined", async () => {
     project().replace("e2", true, "reused");
     await project().interrupt(/etcd-roster updated/);
     const former = project().containerOf("e1");
     project().replace("e1", false, "path");
-    naming("warning", "lost", "e1")({ message: await project().runs("pulumi preview") });
+    naming("on e1", "discardData")({ message: await project().refusal("pulumi preview") });
 
     const refused = await project().refusal(QUICK_UP);
     await project().runs(`docker exec ${former} test -d /var/lib/dockernet-etcd-e1/data/member`);

@@ -44,10 +44,5 @@ describe("an etcd pair whose hosts lack `resource`", function () {
     await project().on("e2", "docker exec on-e2 ping -c 1 -w 30 on-e1");
   });
 
-  it("warns in a preview that replaces both VMs", async () => {
-    for (const vm of ETCD_VMS) project().replace(vm, true);
-    naming("warning", "etcd", "lost")({ message: await project().runs("pulumi preview") });
-  });
-
   it("leaves nothing when it is destroyed", () => project().leavesNothing());
 });

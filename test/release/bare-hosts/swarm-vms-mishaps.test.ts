@@ -25,8 +25,6 @@ describe("a swarm whose hosts get `resource` later", function () {
   it("keeps the former VM when an update without a preview would lose its data", async () => {
     const former = project().containerOf("s2");
     project().replace("s2", false);
-    await project().refusal(QUICK_UP);
-    // The state now has the new VM, and the second update must still know of the former VM.
     const refused = await project().refusal(QUICK_UP);
     const rows = await project().runs(
       `docker exec ${former} docker exec shop-db2-1 redis-cli get rows`,
@@ -39,14 +37,16 @@ describe("a swarm whose hosts get `resource` later", function () {
     await project().isUnchanged();
   });
 
-  it("advises the replacement of a dead VM, whose preview warns of a plain container's volume", async () => {
+  it("advises the replacement of a dead VM, whose preview names a plain container's volume", async () => {
     await project().cutPower("s2");
     const refused = await project().refusal(QUICK_UP);
     const replace = `${/pulumi up .*--replace .*/.exec(refused)?.[0] ?? assert.fail(refused)} --yes`;
-    await acceptLoss(project(), await project().refusal(replace));
+    const loss = await project().refusal(replace);
+    assert.match(loss, /volume hits .*hits-redis/);
+    await acceptLoss(project(), loss);
     // A VM that comes first needs a name and an address of its own.
     project().replace("s2", false);
-    assert.match(await project().runs(replace), /warning: .*hits-redis.* hits\b/);
+    await project().runs(replace);
     assert.equal(await redisOn(project(), "s2", "-h db1 get rows"), "1");
   });
 

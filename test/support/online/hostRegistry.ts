@@ -37,6 +37,7 @@ export async function serveImages(address: string) {
   };
   const server = createServer(async (request, response) => {
     // As a mirror of Docker Hub, the registry has one image for all tags of a name.
+    request.url = request.url?.replace("?ns=docker.io", "");
     const [, name = ""] =
       /^\/v2\/(?:library\/)?(\w+)\/manifests\/[\w.-]+$/.exec(request.url ?? "") ?? [];
     if (images.has(name)) request.url = `/v2/${name}/manifests/${await digestOf(name)}`;

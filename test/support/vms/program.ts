@@ -29,6 +29,8 @@ export interface Plan {
   readonly shop?: Pick<dockernet.ComposeProjectArgs, "placement" | "expect" | "publishAddress">;
   /** Together, these parts have every other component that can use a host. */
   readonly parts?: readonly ("overlay" | "floating address" | "on swarm")[];
+  /** True if the part "on swarm" has a service with the volume `rows` on the worker. */
+  readonly hasServiceVolume?: boolean;
   readonly lacksResource?: boolean;
   readonly hasIdentity?: boolean;
   readonly continueFrom?: string;
@@ -247,6 +249,11 @@ function declareOnSwarm([first, second]: [Vm, Vm], swarm: dockernet.SwarmCluster
   const wide = new dockernet.SwarmNetwork("wide", spanning).networkName;
   const service = { serviceName: "idle", image: plan.images.tiny, networks: [wide], ...onManager };
   const { serviceName } = new dockernet.SwarmService("idle", service);
+  if (plan.hasServiceVolume) {
+    const volume = { name: "rows", path: "/data" };
+    const onWorker = { replicas: 1, constraints: ["node.role==worker"] };
+    new dockernet.SwarmService("store", { ...service, serviceName: "store", volume, ...onWorker });
+  }
 
   const { options } = new dockernet.RemoteEngine("own", { host }, { dependsOn: swarm });
   const imageOf = (name: keyof Plan["images"]) =>

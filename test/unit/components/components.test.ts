@@ -190,20 +190,16 @@ describe("components", () => {
     assert.deepEqual(inputsOf(seen, CONTAINER, "open").ports, [{ ...port, ip: "0.0.0.0" }]);
   });
 
-  it("Container without a health check disables the image's check, unless imageHealthcheck is set or stayUpSec is 0", async () => {
+  it("Container without a health check keeps the image's check, unless imageHealthcheck is false", async () => {
     const { healthcheck: _, ...plain } = nginx;
     await Promise.all(
       [
         new Container("plain", plain),
-        new Container("image", { ...plain, imageHealthcheck: true }),
-        new Container("sleeper", { ...plain, stayUpSec: 0 }),
+        new Container("off", { ...plain, imageHealthcheck: false }),
       ].map(({ containerId }) => resolved(containerId)),
     );
-    const own = inputsOf(seen, CONTAINER, "plain");
-    const image = inputsOf(seen, CONTAINER, "image");
-    assert.deepEqual(own.healthcheck, { tests: ["NONE"] });
-    assert.equal(inputsOf(seen, CONTAINER, "sleeper").healthcheck, undefined);
-    assert.equal(image.healthcheck, undefined);
+    assert.equal(inputsOf(seen, CONTAINER, "plain").healthcheck, undefined);
+    assert.deepEqual(inputsOf(seen, CONTAINER, "off").healthcheck, { tests: ["NONE"] });
   });
 
   it("Container publishes port ranges, and both TCP and UDP ports", async () => {

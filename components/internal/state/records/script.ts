@@ -6,6 +6,9 @@ import { defineRecord } from "../record.ts";
 /** The id of a `HostScript`, which changes with the names of the project and the stack. */
 export const StepIdRecord = defineRecord({ fields: { stepId: text("STEP") } });
 
+/** The `identity` or address of the manager of a cluster's object. The triggers may name a former manager. */
+export const ManagerRecord = defineRecord({ fields: { identity: text("dockernet_manager") } });
+
 /** The mark that a script gives its object: `PROJECT/STACK`, unless the program has chosen a mark. */
 export const OWNER = text("OWNER");
 export const OwnerRecord = defineRecord({ fields: { owner: OWNER } });

@@ -70,7 +70,9 @@ describe("the verdict on a container", () => {
       const life = lifeFromArguments({ containerName: "a", image: "a", network: "none", ...args });
       return judge(life, inspected(state), { isSteady: true });
     };
-    assert.equal(verdictOn(running("unhealthy")), "serving");
+    assert.equal(verdictOn(running("unhealthy")), "unhealthy");
+    assert.equal(verdictOn(running("unhealthy"), { imageHealthcheck: false }), "serving");
+    assert.equal(verdictOn(running()), "serving");
     assert.equal(verdictOn(running(), { imageHealthcheck: true }), "lacks check");
     assert.equal(verdictOn(quit, { restart: "no" }), "dead");
     assert.equal(verdictOn(quit, { restart: "no", stayUpSec: 0 }), "completed");
