@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isLab } from "../../internal/pulumi/commandLines.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { connection, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { connection, perRun, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { DataRecord, type KeptData } from "../../internal/state/records/data.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
@@ -31,25 +31,34 @@ export interface DataChange {
   readonly remedy?: string | undefined;
 }
 
+/** Each command replaces the setting, so a run's later commands also cover its earlier refusals. */
+const refused = perRun((): KeptData[] => []);
+
 /** Throws if the update loses data, unless a person has accepted that very loss. */
 export async function guardData(component: pulumi.Resource, change: DataChange): Promise<void> {
   const { former, lost } = change;
-  const problem = lossProblem(change);
-  if (problem) throw refusal(problem, component);
+  const problem = lossProblem(change, refused());
+  if (problem) {
+    refused().push(...lost);
+    throw refusal(problem, component);
+  }
   if (lost.length === 0) return warnOfStandingAcceptance(component, former);
   const warning = [`as ${DISCARD_SETTING} allows, this data is given up:`, ...linesOf(lost)];
   await logWarning(forTerminal(warning.join("\n")), component);
 }
 
 /** Returns undefined if nothing is lost, or if the whole loss is accepted. */
-export function lossProblem({ former, lost, remedy }: DataChange): string | undefined {
+export function lossProblem(
+  { former, lost, remedy }: DataChange,
+  refusedEarlier: readonly KeptData[] = [],
+): string | undefined {
   if (lost.every(isLossAccepted)) return undefined;
   const lines = ["this update would go on without this data:", ...linesOf(lost)];
   if (remedy) lines.push(remedy);
   lines.push(
     "To give the data up, first make a backup if the machine still exists " +
       `(${manualPage("docs/guides/data-on-hosts.md")}). Then accept the loss, and update again:`,
-    `  ${acceptingCommand(lost, former)}`,
+    `  ${acceptingCommand([...refusedEarlier, ...lost], former)}`,
   );
   return forTerminal(lines.join("\n"));
 }

@@ -2,7 +2,12 @@ import assert from "node:assert/strict";
 import { naming } from "../../support/assertions.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
-import { ETCD_VMS, SWARM_VMS, type VmProject, vmProjectOfSuite } from "../../support/vms/project.ts";
+import {
+  ETCD_VMS,
+  SWARM_VMS,
+  type VmProject,
+  vmProjectOfSuite,
+} from "../../support/vms/project.ts";
 import { acceptLoss, redisOn, STARTS } from "../../support/vms/stories.ts";
 
 const UP = "pulumi up --yes";
@@ -34,16 +39,12 @@ describe("a VM with the volumes of a container, a service and a Compose project 
     await project().install();
   });
 
-  it("is kept by the first preview after the upgrade, which names each volume in turn", async () => {
+  it("is kept by the first preview after the upgrade, whose commands accept all losses", async () => {
     const former = project().plan().vms;
     project().replace("s2", true);
-    let refusals = "";
-    while (!DATA.every((volume) => refusals.includes(volume))) {
-      const refusal = await project().refusal("pulumi preview");
-      console.log(refusal);
-      refusals += refusal;
-      await acceptLoss(project(), refusal);
-    }
+    const message = await project().refusal("pulumi preview");
+    for (const volume of DATA) naming(volume)({ message });
+    await project().runs(`${message.match(/pulumi config set .*/g)?.join("\n")}\npulumi preview`);
     project().edit({ vms: former });
     await project().runs("pulumi config rm dockernet:discardData");
   });
