@@ -16,11 +16,14 @@ const URL_COMMANDS = [
   ["docker", "info", "--format", '{{join .RegistryConfig.Mirrors " "}}'],
 ] as const;
 
-function nameServers(): string[] {
+/** Returns the IPv4 addresses of this machine's name servers. */
+export function nameServerAddresses(): string[] {
   const texts = RESOLVER_FILES.filter(existsSync).map((file) => readFileSync(file, "utf8"));
-  const addresses = texts.join("\n").match(/(?<=^nameserver\s+)\d+(\.\d+){3}/gm) ?? [];
-  return addresses.flatMap((address) => [`udp:${address}:53`, `tcp:${address}:53`]);
+  return texts.join("\n").match(/(?<=^nameserver\s+)\d+(\.\d+){3}/gm) ?? [];
 }
+
+const nameServers = (): string[] =>
+  nameServerAddresses().flatMap((address) => [`udp:${address}:53`, `tcp:${address}:53`]);
 
 const withScheme = (proxy: string) => (proxy.includes("://") ? proxy : `http://${proxy}`);
 

@@ -7,6 +7,7 @@ import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite, isAsItWas } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { makeShopOwner, type ShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
+import { nameServerAddresses } from "../../support/outsideServers.ts";
 import { PEERS } from "../../support/package/installed.ts";
 import { conclusivePreview } from "../../support/stacks/previews.ts";
 
@@ -34,7 +35,11 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
 
   before(async () => {
     owner = await makeShopOwner("owner", makeTeam(), hosts(), await tarballOf());
-    for (const host of HOSTS) await hosts().on(host, hosts().registry.mirror);
+    // A test host's own name server is on its loopback, which the build of an image cannot reach.
+    const dns = nameServerAddresses().filter((address) => !address.startsWith("127."));
+    const settings = { "registry-mirrors": [hosts().registry.mirror], dns, "log-driver": "local" };
+    const configuring = `mkdir /etc/docker; echo '${JSON.stringify(settings)}' >/etc/docker/daemon.json`;
+    for (const host of HOSTS) await hosts().on(host, configuring);
     bare = await Promise.all(HOSTS.map(hosts().contents));
     // Pulumi's own template is a download, so the package's template provides the project's files.
     await owner.runs(`tar -xf ../dockernet.tgz -C ..

@@ -65,8 +65,8 @@ export async function serveImages(address: string) {
      * each host. The forwarding needs only systemd, and survives reboots.
      */
     connect: forwarding(`${address}:${port}`),
-    /** A script that makes this registry the mirror of Docker Hub for a host's future engine. */
-    mirror: `mkdir -p /etc/docker; echo '{"registry-mirrors": ["http://${ON_HOST}"]}' >/etc/docker/daemon.json`,
+    /** The URL at which a host's engine can use this registry as its mirror of Docker Hub. */
+    mirror: `http://${ON_HOST}`,
     close: () => server.close().closeAllConnections(),
   };
 }
