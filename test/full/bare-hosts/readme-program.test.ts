@@ -57,7 +57,7 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
       ]);
       await owner.runs(`pulumi stack init ${stack}`);
       await settle(stack, { ...Object.fromEntries(logins), ...PORTS[stack] });
-      console.log(await owner.runs(`pulumi up --yes --stack ${stack}`));
+      await owner.runs(`pulumi up --yes --stack ${stack}`);
 
       const counter = urlOf(PORTS[stack].counterPort);
       assert.deepEqual([await visit(counter), await visit(counter)], [1, 2]);
@@ -79,20 +79,19 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
       await settle("prod", { [setting]: PORTS.dev[setting] });
       const { code, printed } = await owner.tries("pulumi preview --stack prod");
       await settle("prod", PORTS.prod);
-      console.log(printed);
       assert.notEqual(code, 0);
       naming(holder)({ message: printed });
     });
   }
 
   it("keeps prod running when dev, which has installed Docker and made the swarm, is destroyed", async () => {
-    console.log(await owner.runs("pulumi destroy --yes --stack dev"));
+    await owner.runs("pulumi destroy --yes --stack dev");
     assert.equal(await visit(urlOf(PORTS.prod.counterPort)), 3);
     await isUnchanged("prod");
   });
 
   it("leaves both hosts as they were when prod is destroyed too", async () => {
-    console.log(await owner.runs("pulumi destroy --yes --stack prod"));
+    await owner.runs("pulumi destroy --yes --stack prod");
     for (const [index, host] of HOSTS.entries()) await isAsItWas(hosts(), host, bare[index] ?? []);
   });
 });

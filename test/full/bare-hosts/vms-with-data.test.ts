@@ -19,7 +19,6 @@ async function refusedReplacement(project: VmProject, vms: readonly string[], co
   const former = project.plan().vms;
   for (const vm of vms) project.replace(vm, true);
   const message = await project.refusal(command);
-  console.log(message);
   project.edit({ vms: former });
   assert.deepEqual(await starts(), before);
   return { message };
@@ -64,7 +63,7 @@ describe("a VM with the volumes of a container, a service and a Compose project 
   it("is replaced after one command has accepted the loss, and its successor is kept", async () => {
     project().replace("s2", true);
     await acceptLoss(project(), await project().refusal(UP));
-    console.log(await project().runs(UP));
+    await project().runs(UP);
     assert.equal(await redisOn(project(), "s2", "-h db1 get rows"), "1");
     await project().isUnchanged();
     naming("volume rows ")(await refusedReplacement(project(), ["s2"], QUICK_UP));

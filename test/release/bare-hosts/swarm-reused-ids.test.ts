@@ -3,7 +3,7 @@ import { naming } from "../../support/assertions.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { composeFileOf, SWARM_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
-import { acceptLoss, redisOn, replaceOnlyVm, STARTS } from "../../support/vms/stories.ts";
+import { acceptLoss, redisOn, STARTS, targetsOf } from "../../support/vms/stories.ts";
 
 describe("a swarm of 1.4.0, on VMs whose ids are paths that come back", function () {
   this.timeout(900_000);
@@ -40,13 +40,12 @@ describe("a swarm of 1.4.0, on VMs whose ids are paths that come back", function
     await project().isUnchanged();
   });
 
-  it("refuses the next loss under the same id, also after --target has replaced only the VM", async () => {
+  it("refuses the next loss under the same id, also if --target selects only the VM", async () => {
     project().replace("s2", true, "reused");
     naming("shop_second")({ message: await project().refusal("pulumi preview") });
-    await replaceOnlyVm(project(), "s2");
-    naming("shop_second")({ message: await project().refusal("pulumi preview") });
-    const refused = await project().refusal(QUICK_UP);
+    const refused = await project().refusal(`${QUICK_UP} ${targetsOf("s2")}`);
     naming("shop_second")({ message: refused });
+    assert.equal(await redisOn(project(), "s2", "get rows"), "1");
     await acceptLoss(project(), refused);
   });
 
