@@ -8,6 +8,7 @@ import { clientUrl, type MemberIdentity, peerUrl } from "./args/settings.ts";
 import { type Cluster, validateCluster } from "./args/validate.ts";
 import { issueCertificates } from "./certificates/certificates.ts";
 import { withFreePorts } from "./members/checkPorts.ts";
+import { holdLastCopy } from "./members/lastCopy.ts";
 import { startMembers } from "./members/members.ts";
 import { describeQuorum, waitForQuorum } from "./members/quorum.ts";
 import { recordMembers } from "./members/roster.ts";
@@ -75,10 +76,11 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const certificates = issueCertificates(cluster, token);
     const membership = recordMembers(cluster, token);
     const members = startMembers(cluster, token, certificates, membership);
-    const quorumReached = waitForQuorum(cluster, token, membership, members);
+    const quorumStep = waitForQuorum(cluster, token, membership, members);
+    holdLastCopy(cluster, quorumStep.command);
 
     const afterQuorum = <T>(value: pulumi.Input<T>) =>
-      gatedExceptInPreview(withoutDependencies(value), quorumReached);
+      gatedExceptInPreview(withoutDependencies(value), quorumStep.stdout);
     this.token = token;
     this.quorum = withoutDependencies(describeQuorum(cluster, opts?.parent));
     this.clientUrls = afterQuorum(urlsByMember(cluster, clientUrl));

@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { vmHolderOf } from "../../host/access/vm.ts";
+import { vmHolderOf, vmSerialOf } from "../../host/access/vm.ts";
 import { guardData, guardsData, recordData } from "../../host/data/guard.ts";
 import { holdVmsWithData } from "../../host/data/heldVms.ts";
-import { type Host, vmOf } from "../../host/machines/host.ts";
+import { type Host, isGone } from "../../host/machines/host.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import type { KeptData } from "../../internal/state/records/data.ts";
 import type { Cluster } from "../args/validate.ts";
 import { type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
@@ -23,31 +23,40 @@ export async function guardLastCopy(
   token: pulumi.Output<string>,
 ): Promise<void> {
   const { component, name, members, continueFrom } = cluster;
-  // The VM of one member among several may be replaced, so only a sole member's VM is held.
-  const soleVmHost = members.length === 1 && vmOf(members[0]?.host) ? members[0]?.host : undefined;
-  holdVmsWithData(soleVmHost);
-
   const last = await recordedRoster((await valueIfKnown(token)) ?? "", members);
+  if (!last?.mayHaveData) return;
   const declared = await valueIfKnown(settings);
-  if (last?.mayHaveData) {
-    const isLost = declared ? isAllDataLost(last, declared) : await isLossPlanned(cluster, last);
-    const former = dataOf(name, copiesIn(last, continueFrom));
-    const remedy = remedyFor(last, continueFrom);
-    if (guardsData()) await guardData(component, { former, lost: isLost ? former : [], remedy });
-    else if (isLost) await logWarning(`etcd cluster ${name}: all etcd data is lost`, component);
-  }
-  if (!soleVmHost || !guardsData()) return;
-  const data = declared ? dataOf(name, declared.members) : (unknown as KeptData[]);
-  await recordData(component, name, { data: pulumi.output(data) });
+  const isLost = declared ? isAllDataLost(last, declared) : await isLossPlanned(cluster, last);
+  const former = dataOf(name, copiesIn(last, continueFrom));
+  const remedy = remedyFor(last, continueFrom);
+  if (guardsData()) await guardData(component, { former, lost: isLost ? former : [], remedy });
+  else if (isLost) await logWarning(`etcd cluster ${name}: all etcd data is lost`, component);
 }
 
-const dataOf = (name: string, members: readonly RosterMember[]): KeptData[] =>
+/**
+ * Records the members' VMs once all have the data, so that an update without a preview keeps one of
+ * those VMs. A member on any other machine or disk survives every replacement.
+ */
+export function holdLastCopy({ component, name, members }: Cluster, quorum: pulumi.Resource): void {
+  const endsWithVm = (host: Host) => host.kind === "ssh" && host.resource && !host.disk;
+  const living = members.filter(({ host }) => !isGone(host));
+  if (!guardsData() || !living.every(({ host }) => endsWithVm(host))) return;
+  for (const { host } of living) holdVmsWithData(host);
+  const copies = living.map(({ memberName, host }) => ({ memberName, hostId: vmSerialOf(host) }));
+  const data = pulumi.output(copies).apply((known) => dataOf(name, known));
+  recordData(component, name, { data }, [quorum]);
+}
+
+type Copy = Pick<RosterMember, "memberName" | "hostId">;
+
+const dataOf = (name: string, members: readonly Copy[]): KeptData[] =>
   members.map(({ memberName, hostId }) => ({
     component: name,
     kind: "folder",
     what: `the keys of the etcd cluster ${name}`,
     host: memberName,
     serial: hostId,
+    isCopy: true,
   }));
 
 function remedyFor(last: RecordedRoster, continueFrom: string): string {

@@ -15,13 +15,13 @@ import type { Membership } from "./roster.ts";
 /** Extra time for slow elections, the verdict and the removal of members, in seconds. */
 const MARGIN_SEC = 900;
 
-/** Returns an output that resolves once every member is healthy, and all have the same data. */
+/** Returns the step that succeeds once every member is healthy, and all have the same data. */
 export function waitForQuorum(
   cluster: Cluster,
   token: pulumi.Output<string>,
   { rosterDigest, chosen }: Membership,
   members: readonly EtcdMember[],
-): pulumi.Output<string> {
+): HostScript {
   const { name, firstLivingMember, livingIdentities, quorumTimeoutSec, options } = cluster;
   const starts = pulumi.all(members.map(({ started }) => started));
   const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
@@ -32,7 +32,7 @@ export function waitForQuorum(
     REPAIRS: repairCounts.then((counts) => counts.join(" ")),
     MACHINES: serials.apply((all) => all.join(" ")),
   };
-  const { stdout } = new HostScript(
+  return new HostScript(
     `${name}-quorum`,
     {
       host: firstLivingMember.host,
@@ -55,7 +55,6 @@ export function waitForQuorum(
     // quorum.sh moves to another member's host, the previous host may be unreachable.
     { ...options, retainOnDelete: true },
   );
-  return stdout;
 }
 
 /** Returns the summary of the quorum. Logs a changed summary, and warns of a new even size. */

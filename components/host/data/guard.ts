@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isLab } from "../../internal/pulumi/commandLines.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { connection, perRun, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { connection, perRun, refusal } from "../../internal/pulumi/sdk.ts";
 import { DataRecord, type KeptData } from "../../internal/state/records/data.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { manualPage } from "../../internal/util/manualPage.ts";
@@ -67,13 +67,14 @@ const linesOf = (data: readonly KeptData[]): string[] => [
   ...new Set(data.map(({ host, what }) => `  on ${host}: ${what}`)),
 ];
 
-/** Declares the step `NAME-data`, which runs nothing, and waits until the state has the record. */
-export async function recordData(
+/** Declares the step `NAME-data`, which runs nothing. */
+export function recordData(
   component: pulumi.Resource,
   name: string,
   record: Parameters<typeof DataRecord.write>[0],
-): Promise<void> {
+  dependsOn: pulumi.Resource[] = [],
+): pulumi.Resource {
   const inputs = { environment: DataRecord.write(record) };
-  const options = { ...commandOptions(component), parent: component, protect: false };
-  await valueIfKnown(new local.Command(`${name}-data`, inputs, options).urn);
+  const options = { ...commandOptions(component), parent: component, protect: false, dependsOn };
+  return new local.Command(`${name}-data`, inputs, options);
 }

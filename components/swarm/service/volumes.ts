@@ -54,7 +54,10 @@ export async function placeVolumes(service: Service): Promise<string | undefined
   const remedy = left[0] && `To keep the data, let the service run on ${left[0]}.`;
   await guardData(component, { former, lost, remedy });
 
-  if (volumes?.length !== 0) await recordPlace(situation, node);
+  if (volumes?.length === 0) return node;
+  // The state must have the record before a task writes data.
+  const record = await recordPlace(situation, node);
+  await valueIfKnown(record.urn);
   return node;
 }
 
@@ -216,7 +219,10 @@ async function onReplacedVms(service: Service, former: readonly KeptData[]): Pro
   return replaced;
 }
 
-async function recordPlace(situation: Situation, node: string | undefined): Promise<void> {
+async function recordPlace(
+  situation: Situation,
+  node: string | undefined,
+): Promise<pulumi.Resource> {
   const { component, name, declared, volumes, recorded } = situation;
   const nodes = node ? [node] : declared.map(({ nodeName }) => nodeName);
   const data = await dataOn(situation, nodes, volumes ?? [], holdersOf);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { naming } from "../../support/assertions.ts";
+import { assertSameData } from "../../support/etcd/sameData.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import {
@@ -92,6 +93,23 @@ describe("the VMs of an etcd cluster", function () {
     await project().runs(QUICK_UP);
     naming("e1", "e2", "discardData")(await refusedReplacement(project(), ETCD_VMS, UP));
     assert.equal(await value(), "yes");
+  });
+
+  it("keep the last copy of that pair through updates without a preview, and recover from that copy", async () => {
+    const former = project().plan().vms;
+    for (const vm of ETCD_VMS) project().replace(vm, true, "reused");
+    await project().refusal(QUICK_UP);
+    const [, kept = assert.fail()] =
+      /vm-(e\d) can be/.exec(await project().refusal(QUICK_UP)) ?? [];
+    project().editVm(kept, { generation: former[kept]?.generation });
+    await project().runs(QUICK_UP);
+    assert.equal(await value(), "yes");
+    await assertSameData(ETCD_VMS, project().on);
+
+    project().replace(kept, true, "reused");
+    await project().runs(QUICK_UP);
+    assert.equal(await value(), "yes");
+    await project().isUnchanged();
   });
 
   it("are both replaced once that loss is accepted", async () => {

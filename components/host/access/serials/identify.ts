@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { probesOn } from "../../../internal/pulumi/probing.ts";
 import { connection, valueIfKnown, watchFailures } from "../../../internal/pulumi/sdk.ts";
 import { recordedState } from "../../../internal/state/fromSdk.ts";
-import type { Issue } from "../../../internal/state/records/vm.ts";
+import { type Issue, presentSerialOf } from "../../../internal/state/records/vm.ts";
 import { cached } from "../../../internal/util/objects.ts";
 import { hasTrustedId, type SshHost } from "../../machines/host.ts";
 import { machineOf } from "../../machines/recorded.ts";
@@ -74,13 +74,31 @@ async function idOf(resource: pulumi.CustomResource) {
   return { id, isSkipped: id === undefined && !isPlanned };
 }
 
+const serialSteps = new WeakMap<pulumi.CustomResource, ReturnType<typeof declareStep>>();
+
+async function declareStep(vm: pulumi.CustomResource) {
+  const { id } = await idOf(vm);
+  const record = await recordOf(vm, id);
+  return { record, issued: await declareSerialStep(vm, id, record) };
+}
+
+const serialStepOf = (vm: pulumi.CustomResource) => cached(serialSteps, vm, () => declareStep(vm));
+
+/**
+ * Returns a VM's serial as far as Pulumi's steps can tell, or undefined if the VM does not exist.
+ * Needs no login, and so waits for no resource but the VM.
+ */
+export async function serialWithoutLogin(vm: pulumi.CustomResource): Promise<string | undefined> {
+  const { issued } = await serialStepOf(vm);
+  return issued && presentSerialOf(issued, await recordedState());
+}
+
 async function findVm(host: SshHost, vm: pulumi.CustomResource): Promise<Identity> {
   const { id, isSkipped } = await idOf(vm);
   const absent = { serial: undefined, isSkipped, isNew: !isSkipped, token: undefined };
   if (isKnownById(vm)) return id === undefined ? absent : knownById(host, id);
 
-  const record = await recordOf(vm, id);
-  const issued = await declareSerialStep(vm, id, record);
+  const { record, issued } = await serialStepOf(vm);
   const step = { host, vm, record };
   if (issued) return examine(step, issued);
   if (!isSkipped && (await previewExpectsToken(host))) planToken(step);

@@ -13,6 +13,8 @@ export interface KeptData {
   readonly host: string;
   /** Identifies the machine or disk. */
   readonly serial: string;
+  /** True if each machine of the component has all of the data, so that one machine is enough. */
+  readonly isCopy?: true;
 }
 
 /** The step `CONTAINER-volumes`, or the step `NAME-data` of another component. */

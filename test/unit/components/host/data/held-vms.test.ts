@@ -1,62 +1,53 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { DISCARD_SETTING } from "../../../../../components/host/data/acceptedLosses.ts";
-import { heldResourcesIn } from "../../../../../components/host/data/heldVms.ts";
-import { DataRecord } from "../../../../../components/internal/state/records/data.ts";
+import { holdersIn, replacementProblem } from "../../../../../components/host/data/heldVms.ts";
+import type { KeptData } from "../../../../../components/internal/state/records/data.ts";
 import { SerialRecord } from "../../../../../components/internal/state/records/vm.ts";
-import { naming } from "../../../../support/assertions.ts";
 import { recordResources } from "../../../mocks.ts";
 
-const COMMAND = "command:local:Command";
-const SERVER = "hcloud:index/server:Server";
-
-const step = (parentType: string, name: string, environment: object) => ({
-  urn: `urn:pulumi:dev::shop::${parentType}$${COMMAND}::${name}`,
-  type: COMMAND,
-  outputs: { environment },
+const dataOf = (component: string, serial: string, more: Partial<KeptData> = {}): KeptData => ({
+  component,
+  kind: "volume",
+  what: `the data of ${component}`,
+  host: serial,
+  serial,
+  ...more,
 });
-const vm = (name: string) =>
-  step(
-    SERVER,
-    `${name}-serial`,
-    SerialRecord.format({ id: name, serial: `of-${name}`, token: name }),
-  );
-const volumeOf = (component: string, vmName: string) => {
-  const what = `the volume ${component}-rows`;
-  const data = [{ component, kind: "volume", what, host: vmName, serial: `of-${vmName}` }] as const;
-  return step("dockernet:index:Container", `${component}-volumes`, DataRecord.format({ data }));
-};
 
-describe("the VMs that an update without a preview may not replace", () => {
-  const state = [
-    vm("one"),
-    vm("two"),
-    volumeOf("db", "one"),
-    volumeOf("queue", "one"),
-    volumeOf("old", "gone"),
-  ];
-  const heldAfter = (accepted: string) => {
-    pulumi.runtime.setAllConfig({ [DISCARD_SETTING]: accepted });
-    return heldResourcesIn(state);
-  };
+describe("the replacement of a VM in an update without a preview", () => {
+  const volumes = [dataOf("db", "a"), dataOf("queue", "a"), dataOf("cache", "b")];
+  const copies = ["a", "b", "c"].map((serial) => dataOf("etcd", serial, { isCopy: true }));
   before(() => recordResources());
   afterEach(() => pulumi.runtime.setAllConfig({}));
 
-  it("are the VMs with data, and one command accepts the loss for all components of a VM", () => {
-    const held = heldAfter("");
-    assert.deepEqual(
-      held.map(({ type, name }) => [type, name]),
-      [[SERVER, "one"]],
-    );
-    naming("db-rows", "queue-rows", "db@of-one,queue@of-one")({ message: `${held[0]?.problem}` });
-  });
-
-  for (const [accepted, count] of [
-    ["db@of-one", 1],
-    ["db@of-two,queue@of-two", 1],
-    ["db@of-one,queue@of-one", 0],
+  for (const [what, data, existing, accepted, toAccept] of [
+    ["no data", volumes.slice(2), [], "", undefined],
+    ["the volumes of two components", volumes, ["b"], "", "db@a,queue@a"],
+    ["one accepted loss of two", volumes, ["b"], "db@a", "db@a,queue@a"],
+    ["the accepted losses of another VM", volumes, ["b"], "db@z,queue@z", "db@a,queue@a"],
+    ["accepted losses", volumes, ["b"], "db@a,queue@a", undefined],
+    ["a copy of which another VM has one too", copies, ["c"], "", undefined],
+    ["the last copy", copies, [], "", "etcd@a,etcd@b,etcd@c"],
+    ["the only copy", copies.slice(0, 1), ["b"], "", "etcd@a"],
+    ["the last copy, whose loss is accepted", copies, [], "etcd@a", undefined],
+    ["a spare copy and a volume", [...copies, dataOf("db", "a")], ["b"], "", "db@a"],
   ] as const) {
-    it(`are ${count} after the loss ${accepted} is accepted`, () =>
-      assert.equal(heldAfter(accepted).length, count));
+    it(`${toAccept ? "is refused" : "passes"} if the VM has ${what}`, async () => {
+      pulumi.runtime.setAllConfig(accepted ? { [DISCARD_SETTING]: accepted } : {});
+      const exists = async (serial: string) => existing.some((each) => each === serial);
+      const problem = await replacementProblem("a", data, exists);
+      assert.equal(problem?.split(" ").at(-1), toAccept);
+    });
   }
+
+  it("is known by the type and the name of the parent of a serial's step", () => {
+    const type = "hcloud:index/server:Server";
+    const step = {
+      urn: `urn:pulumi:dev::shop::my:index:Site$${type}$command:local:Command::db-serial-serial`,
+      type: "command:local:Command",
+      outputs: { environment: SerialRecord.format({ id: "7", serial: "a", token: "t" }) },
+    };
+    assert.deepEqual(holdersIn([step]), [{ type, name: "db-serial", serial: "a" }]);
+  });
 });
