@@ -139,8 +139,7 @@ describe("the SwarmService doc example on a practice node, as CommonJS installed
       const { imageId: image } = new dockernet.ImageCopy("nginx", { image: here, host: manager });`;
     const example = changed(
       exampleOf("swarm/SwarmService.ts"),
-      ['const manager = { kind: "ssh", connection } as const;\n', ""],
-      ["10.0.0.11", `${block}11`],
+      ['{ kind: "ssh", connection }', "manager"],
       ['image: "nginx:1.30-alpine"', "image"],
     );
     text = `${host}\n${example}`;

@@ -34,7 +34,8 @@ async function mocked(program: () => unknown) {
   const requests = recordRequests();
   await withoutStackTraces(async () => {
     await program();
-    await pulumi.runtime.waitForRPCs();
+    // The SDK's types lack this function.
+    await Reflect.get(pulumi.runtime, "waitForRPCs")();
   });
   const providerOf = (name: string) =>
     requestOf(requests, CONTAINER, name).getProvider().split("::").at(-2);
