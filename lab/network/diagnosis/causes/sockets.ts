@@ -12,11 +12,7 @@ import {
   withHostInFixes,
 } from "../../../../components/internal/index.ts";
 import { type Container, publishedPorts } from "../../../hosts/containers.ts";
-import {
-  listensOnAddress,
-  socketsIn,
-  socketsOfContainers,
-} from "../../../hosts/listeners.ts";
+import { listensOnAddress, socketsIn, socketsOfContainers } from "../../../hosts/listeners.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { ignoreProbeError } from "../../../hosts/probeError.ts";
 import type { ObservedHost } from "../../../hosts/session.ts";
