@@ -216,13 +216,18 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const identity = SwarmNodeRecord.variables("dataPort", "pools", "poolPrefix");
     const firstRecord = SwarmNodeRecord.write({ ...shape, ...addressPairOf(first) });
     const checkedPools = accepted.then(() =>
-      checkPools(this, name, {
-        nodes,
-        first,
-        pools: shape.pools,
-        identity,
-        variables: firstRecord,
-      }),
+      checkPools(
+        this,
+        name,
+        {
+          nodes,
+          first,
+          pools: shape.pools,
+          identity,
+          variables: firstRecord,
+        },
+        opts,
+      ),
     );
     const members = gated(declaredMembers, checkedPools.then(Boolean));
     // Every node waits for all guards, because the other nodes must admit a node before it joins.

@@ -142,7 +142,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
       // variable counts as having an empty value, so that network is not replaced.
       INTERNAL: pulumi.output(args.internal).apply((internal) => (internal ? "true" : "")),
     };
-    const nodeNetworks = pulumi.output(checkSubnet(this, name, args, identity));
+    const nodeNetworks = pulumi.output(checkSubnet(this, name, args, identity, opts));
     const network = new HostScript(
       name,
       {

@@ -79,7 +79,7 @@ export class SwarmService extends pulumi.ComponentResource {
     for (const { host } of declared) holdVmsWithData(host);
     const last = lastRunOf(name, manager, this).then(SwarmServiceRecord.read);
     const dataNode = declareChildrenAsync(this, () =>
-      placeVolumes({ component: this, name, args: full, declared }),
+      placeVolumes({ component: this, name, args: full, opts, declared }),
     );
     const hasFiles = given.secrets?.length || given.configs?.length;
     const parts = pulumi

@@ -5,7 +5,7 @@ import { isGone } from "../../host/machines/host.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
 import { waitsForOthers } from "../../internal/pulumi/independent.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { awaitDependencies, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { readFacts, shellScript } from "../../internal/shell/facts.ts";
 import { EtcdMemberRecord } from "../../internal/state/records/etcd.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
@@ -49,8 +49,8 @@ async function conflictOf(
   const last = await lastRunOf(`${name}-${memberName}`, host);
   if (last && (await variablesUnchanged(last, Object.keys(sockets), sockets))) return undefined;
 
-  // The component is registered after its dependencies, which may start the host or free a port.
-  await valueIfKnown(component.urn);
+  // A dependency may start the host or free a port.
+  await awaitDependencies(component, options);
   const token = EtcdMemberRecord.read(last)?.token ?? (await keptToken(cluster)) ?? "";
   const variables = { ...sockets, NAME: memberName, TOKEN: token, OWNER: owner, LOOK_SEC: "20" };
   const call = "as_root; look owner claim listeners";

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as outputs from "@pulumi/pulumi/output.js";
 import type { InvokeResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import messages from "@pulumi/pulumi/proto/resource_pb.js";
+import * as dependencies from "@pulumi/pulumi/runtime/dependsOn.js";
 import { cached } from "../util/objects.ts";
 import { childUrn, nameIn, typeIn } from "../util/urn.ts";
 import { isProgrammingError } from "../util/userError.ts";
@@ -307,6 +308,22 @@ export async function possibleUrns(resource: pulumi.Resource): Promise<string[]>
     }),
   );
   return [...new Set([...own, ...inherited])];
+}
+
+/**
+ * Waits for the resources for which a component's children wait. The component's own URN is known
+ * earlier, because only the children get the option `dependsOn`.
+ */
+export async function awaitDependencies(
+  component: pulumi.Resource,
+  { dependsOn }: pulumi.ResourceOptions = {},
+): Promise<void> {
+  type Gather = (given: typeof dependsOn) => Promise<pulumi.Resource[]>;
+  type UrnsOf = (all: Set<pulumi.Resource>, excluded: Set<pulumi.Resource>) => Promise<unknown>;
+  const gather = internal<Gather>(dependencies, "gatherExplicitDependencies");
+  const urnsOf = internal<UrnsOf>(dependencies, "getAllTransitivelyReferencedResourceURNs");
+  await valueIfKnown(component.urn);
+  await urnsOf(new Set(await gather(dependsOn)), new Set([component]));
 }
 
 /**

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, type Variables, variablesUnchanged } from "../../host/access/lastRun.ts";
 import { isGone } from "../../host/machines/host.ts";
-import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { awaitDependencies, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { NodeNetworksRecord, SwarmNodeRecord } from "../../internal/state/records/swarm.ts";
 import {
   networksToRecord,
@@ -28,6 +28,7 @@ export async function checkPools(
   cluster: pulumi.Resource,
   name: string,
   { nodes, first, identity, variables, ...declared }: DeclaredSwarm,
+  opts: pulumi.ComponentResourceOptions,
 ): Promise<pulumi.Input<readonly string[]>> {
   const lastRunOn = ({ nodeName, host }: SwarmNode) =>
     lastRunOf(`${name}-${nodeName}`, host, cluster);
@@ -37,8 +38,8 @@ export async function checkPools(
   if (last && (await variablesUnchanged(last, deciding, variables)))
     return NodeNetworksRecord.read(await lastRunOn(first))?.nodeNetworks ?? [];
 
-  // The component is registered after its dependencies, which may start the hosts.
-  await valueIfKnown(cluster.urn);
+  // A dependency may start the hosts.
+  await awaitDependencies(cluster, opts);
   const alive = nodes.filter(({ host }) => !isGone(host));
   const survey = await surveyNetworks(
     alive.map(({ nodeName, host }) => ({ name: nodeName, host })),

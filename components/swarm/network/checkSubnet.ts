@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, type Variables, variablesUnchanged } from "../../host/access/lastRun.ts";
 import { type Host, isGone } from "../../host/machines/host.ts";
-import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { awaitDependencies, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { NodeNetworksRecord } from "../../internal/state/records/swarm.ts";
 import { declaredNodes } from "../cluster/declaredNodes.ts";
 import {
@@ -29,6 +29,7 @@ export async function checkSubnet(
   name: string,
   args: DeclaredOverlay,
   identity: Variables,
+  opts: pulumi.ComponentResourceOptions | undefined,
 ): Promise<pulumi.Input<readonly string[]>> {
   const last = await lastRunOf(name, args.manager, network);
   const subnet = await valueIfKnown(identity.SUBNET);
@@ -38,7 +39,7 @@ export async function checkSubnet(
     return NodeNetworksRecord.read(last)?.nodeNetworks ?? [];
 
   // The dependencies of the component and of the id may start the hosts and make the swarm.
-  await valueIfKnown([network.urn, args.clusterId]);
+  await Promise.all([awaitDependencies(network, opts), valueIfKnown(args.clusterId)]);
   const survey = await surveyNetworks(hostsOf(args));
   const networkName = await valueIfKnown(args.networkName);
   const subject = `swarm network ${networkName ?? name}`;

@@ -7,7 +7,13 @@ import { formerHoldersOf, holdersOf, isLeftBehind } from "../../host/data/holder
 import { type Host, isGone, type SshHost } from "../../host/machines/host.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { reportUnknown } from "../../internal/pulumi/probing.ts";
-import { possibleUrns, refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import {
+  awaitDependencies,
+  possibleUrns,
+  refusal,
+  unknown,
+  valueIfKnown,
+} from "../../internal/pulumi/sdk.ts";
 import { assignments, readScript } from "../../internal/shell/scriptText.ts";
 import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 import { DataRecord, type KeptData } from "../../internal/state/records/data.ts";
@@ -29,6 +35,7 @@ export interface Service {
   readonly component: pulumi.Resource;
   readonly name: string;
   readonly args: SwarmServiceArgs;
+  readonly opts: pulumi.ComponentResourceOptions | undefined;
   /** The nodes of the swarm, if the program declares the swarm. */
   readonly declared: readonly SwarmNode[];
 }
@@ -147,6 +154,8 @@ async function askManager(service: Service): Promise<Node[] | undefined> {
   const { manager, clusterId, serviceName } = service.args;
   const [id, NAME] = await Promise.all([valueIfKnown(clusterId), valueIfKnown(serviceName)]);
   if (id === undefined || NAME === undefined) return undefined;
+  // A dependency may start the hosts, or create the volumes.
+  await awaitDependencies(service.component, service.opts);
   const printed = await ask(service, manager, `${assignments({ NAME })}\n${readScript(NODES)}`);
   return printed === undefined ? undefined : parseNodes(printed, service.declared);
 }

@@ -40,12 +40,14 @@ describe("a swarm of 1.4.0, on VMs whose ids are paths that come back", function
     await project().isUnchanged();
   });
 
-  it("refuses the next loss under the same id, also if --target selects only the VM", async () => {
+  it("refuses the next loss under the same id, also after --target has deleted the VM", async () => {
     project().replace("s2", true, "reused");
     naming("shop_second")({ message: await project().refusal("pulumi preview") });
-    const refused = await project().refusal(`${QUICK_UP} ${targetsOf("s2")}`);
+    // The cloud's resource depends on the test's container, whose replacement no veto can stop.
+    naming("shop_second")({ message: await project().refusal(`${QUICK_UP} ${targetsOf("s2")}`) });
+    naming("shop_second")({ message: await project().refusal("pulumi preview") });
+    const refused = await project().refusal(QUICK_UP);
     naming("shop_second")({ message: refused });
-    assert.equal(await redisOn(project(), "s2", "get rows"), "1");
     await acceptLoss(project(), refused);
   });
 

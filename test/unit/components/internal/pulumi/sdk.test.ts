@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import type { Session } from "node:inspector";
 import { createRequire } from "node:module";
+import { setTimeout } from "node:timers/promises";
 import { runInThisContext } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../../../../components/index.ts";
@@ -45,6 +46,14 @@ describe("the Pulumi SDK's internals", function () {
       "Old$t:i:Db::store-db",
       "Old$t:i:Db::sql",
     ]);
+  });
+
+  it("let a component wait for the children of its dependencies", async () => {
+    const seen = await recordResources();
+    const networkName = setTimeout(100, "late");
+    const dependsOn = new BridgeNetwork("net", { networkName });
+    await sdk.awaitDependencies(component("App", "shop"), { dependsOn });
+    assert.ok(seen.some(({ inputs }) => inputs.name === "late"));
   });
 
   it("detect unknown values, and yield no connection under mocks", async () => {
