@@ -8,7 +8,7 @@ import { takeOverPhaseOf } from "./takeOver.ts";
 
 /**
  * Decides whether the image's health check counts if the arguments do not say so. A resource that
- * was made with the check switched off keeps it off, because a change would replace the container.
+ * was made with the check switched off keeps that setting, because a change replaces the container.
  */
 export async function withImageCheck(
   context: ContainerContext,

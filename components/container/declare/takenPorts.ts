@@ -20,7 +20,7 @@ import { cached } from "../../internal/util/objects.ts";
 import { nameIn, parentUrn } from "../../internal/util/urn.ts";
 import { type ContainerContext, inspectRecordedContainer, recordedContainers } from "./context.ts";
 
-// The engine finds a taken port only when it starts the new container, after the old one is gone.
+// The engine finds a taken port only at the new container's start, when the old container is gone.
 
 /** The ports that a `Container` of this run wants. */
 interface Claim {

@@ -1,4 +1,4 @@
-# Lets several stacks share an engine that one of them has installed, so that the last stack
+# Lets several stacks share an engine that one stack has installed, so that the last stack
 # removes the engine. The file $STATE/users lists the other stacks, as project/stack. engine.sh
 # includes this file, and describes the variables.
 
@@ -34,7 +34,7 @@ print_heir() {
 pass_engine_to() {
   drop_user "${OWNER:?}"
   write_owner_mark "$1"
-  echo "${SUBJECT:?}: the stack $1 uses it too, so it stays installed until that stack is destroyed" >&2
+  echo "${SUBJECT:?}: the stack $1 uses the engine too, so the engine stays installed until that stack is destroyed" >&2
 }
 
 # write_owner_mark MARK

@@ -60,7 +60,7 @@ export async function refuseOtherEngine(object: RecordedObject): Promise<Engine 
   if (!silent || host || isHere === undefined) return undefined;
   const problem =
     `${what} is not on ${nameOfEngine(engine)}, and ${nameOfEngine(silent.engine)} cannot tell ` +
-    `whether it is there: ${failure.message}\nStart that engine. If the resource has lost its host or its options, give them back`;
+    `whether ${what} is there: ${failure.message}\nStart that engine. If the resource has lost its host or its options, give them back`;
   throw refusal(forTerminal(problem), component);
 }
 
@@ -69,13 +69,13 @@ export function wrongEngineRefusal(
   former: Engine,
 ): Error {
   const problem =
-    `${what} is on ${nameOfEngine(former)}, but the program now puts it on ${nameOfEngine(engine)}.\n` +
+    `${what} is on ${nameOfEngine(former)}, but the program now has ${what} on ${nameOfEngine(engine)}.\n` +
     "Give the resource its former host or options back. " +
     "To start anew on the other engine, without the data, give the resource another name";
   return refusal(forTerminal(problem), component);
 }
 
-export function nameOfEngine(engine: Engine | undefined): string {
+function nameOfEngine(engine: Engine | undefined): string {
   const { sshHost, isRemote, environment = {} } = engine?.shell ?? {};
   const endpoint = sshHost ?? (environment.DOCKER_CONTEXT || environment.DOCKER_HOST);
   if (isRemote) return `the engine at ${endpoint}`;

@@ -27,7 +27,7 @@ describe("the replacement of a VM in an update without a preview", () => {
     ["one accepted loss of two", volumes, ["b"], "db@a", "db@a,queue@a"],
     ["the accepted losses of another VM", volumes, ["b"], "db@z,queue@z", "db@a,queue@a"],
     ["accepted losses", volumes, ["b"], "db@a,queue@a", undefined],
-    ["a copy of which another VM has one too", copies, ["c"], "", undefined],
+    ["a copy, and another VM has a copy too", copies, ["c"], "", undefined],
     ["the last copy", copies, [], "", "etcd@a,etcd@b,etcd@c"],
     ["the only copy", copies.slice(0, 1), ["b"], "", "etcd@a"],
     ["the last copy, whose loss is accepted", copies, [], "etcd@a", undefined],
