@@ -1,7 +1,8 @@
 services:
   proxy:
     image: ${NGINX_IMAGE:-nginx:1.30-alpine}
-    ports: ["${PORT}:80"]
+    # A port without an address would listen only on 127.0.0.1 of its host.
+    ports: ["0.0.0.0:${PORT}:80"]
     # With PROXY_REPLICAS=0, visitors stay out while you restore the database.
     deploy: {replicas: "${PROXY_REPLICAS:-1}"}
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]

@@ -37,7 +37,6 @@ const app = new ComposeProject(
     // The volumes are named after the project, so a renamed stack keeps its name in this setting.
     projectName: config.get("appProjectName") ?? words?.join("-"),
     variables: { PORT: config.require("port"), DB_PASSWORD: config.requireSecret("dbPassword") },
-    publishAddress: "0.0.0.0",
     hosts,
     host: "node1",
     placement: { db: "node2" },

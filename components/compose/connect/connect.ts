@@ -49,7 +49,7 @@ function loopbackNote({ sites }: ComposePlan): string | undefined {
   if (names.length === 0) return undefined;
   return (
     `the ports of ${abridged(names)} listen only on ${DEFAULT_PUBLISH_ADDRESS} of the remote host. ` +
-    'To serve other machines, set publishAddress: "0.0.0.0"'
+    'To serve other machines, begin a port with an address, as in "0.0.0.0:80:80"'
   );
 }
 
