@@ -1,67 +1,70 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { admits, admittedLines } from "../../host/guard/claim.ts";
-import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { recordedState } from "../../internal/state/fromSdk.ts";
-import { GuardRecord } from "../../internal/state/records/host.ts";
-import { SwarmNodeRecord, swarmLeaversIn } from "../../internal/state/records/swarm.ts";
-import { type StoredResource, stepNameOf } from "../../internal/state/resource.ts";
-import type { SwarmPlace } from "./settings.ts";
+import { lastRunOf } from "../../host/access/lastRun.ts";
+import { HostScript } from "../../host/HostScript.ts";
+import { type Host, isGone } from "../../host/machines/host.ts";
+import { SwarmHandoverRecord } from "../../internal/state/records/swarm.ts";
+import type { SwarmNode } from "./settings.ts";
+import { recordOfNode } from "./survivors.ts";
 
-// A departing manager may lead the swarm until the end of the update, but the program no longer
-// declares that host's guard.
+// A first manager on a new machine joins as a manager, and must then reach the swarm's leader. The
+// former first manager may still lead, and its port guard does not admit the new machine. So a
+// manager that stays demotes the former managers first.
 
-interface KnownNode {
-  readonly nodeName: string;
-  readonly address: string;
-  readonly role?: string | undefined;
+export interface Handover {
+  readonly cluster: pulumi.Resource;
+  readonly name: string;
+  readonly nodes: readonly SwarmNode[];
+  readonly first: SwarmNode;
+  readonly readyTimeoutSec: number;
+  readonly stepOptions: pulumi.CustomResourceOptions;
 }
 
-/** `members` are the addresses that the guards admit; undefined without guards. */
-export async function refuseGuardedHandover(
-  swarm: string,
-  nodes: readonly SwarmPlace[],
-  members: pulumi.Input<pulumi.Input<string>[]> | undefined,
-): Promise<void> {
-  const state = await recordedState();
-  const names = nodes.map(({ nodeName }) => nodeName);
-  if (swarmLeaversIn(state, swarm, names).length === 0) return;
-  const places = nodes.map(({ nodeName, address, role }) => ({ nodeName, address, role }));
-  const known = await valueIfKnown({ places, members });
-  const problem = known && handoverProblem(state, swarm, known.places, known.members);
-  if (problem) throw refusal(problem);
+/** `number` is the number of the new machine's step in rejoin.ts. */
+export async function declareHandover(
+  handover: Handover,
+  number: number,
+  manager: Host,
+): Promise<HostScript> {
+  const stayingIds = (await stayingNodes(handover)).flatMap(({ id }) => id ?? []);
+  return declareStep(handover, number, manager, stayingIds);
 }
 
-/** Returns an error message if a new manager and a departing manager could not reach each other. */
-export function handoverProblem(
-  state: readonly StoredResource[],
-  swarm: string,
-  nodes: readonly KnownNode[],
-  members: readonly string[] | undefined,
-): string | undefined {
-  const stepsNamed = (step: string) =>
-    state.filter((each) => stepNameOf(each) === `${swarm}-${step}`);
-  const addressOf = (nodeName: string) => SwarmNodeRecord.readAll(stepsNamed(nodeName))[0]?.address;
-  const names = nodes.map(({ nodeName }) => nodeName);
-  const leavers = swarmLeaversIn(state, swarm, names).filter(({ role }) => role === "manager");
-  const newcomers = nodes.filter(
-    ({ nodeName, role }) => role === "manager" && !addressOf(nodeName),
-  );
-
-  for (const leaver of leavers) {
-    const leaverAddress = addressOf(leaver.nodeName);
-    if (!leaverAddress) continue;
-    const [guard] = GuardRecord.readAll(stepsNamed(`guard-of-${leaver.nodeName}`));
-    const shutOut = newcomers.find(
-      ({ address }) =>
-        (guard !== undefined && !admits(guard.admitted, address)) ||
-        (members !== undefined && !admits(admittedLines([address], members), leaverAddress)),
-    );
-    if (shutOut)
-      return [
-        `the port guards of the departing manager ${leaver.nodeName} and the new manager ${shutOut.nodeName} do not admit each other. Take two steps:`,
-        `  1. Add ${shutOut.nodeName} to nodes, keep ${leaver.nodeName}, and run pulumi up`,
-        `  2. Remove ${leaver.nodeName}, and run pulumi up again`,
-      ].join("\n");
+/** Declares the recorded step again while its machine stays, so that later runs change nothing. */
+export async function repeatHandover(
+  handover: Handover,
+  number: number,
+): Promise<HostScript | undefined> {
+  if (number === 0) return undefined;
+  for (const { node } of await stayingNodes(handover)) {
+    const last = await lastRunOf(stepName(handover, number), node.host, handover.cluster);
+    const recorded = SwarmHandoverRecord.read(last);
+    if (recorded && node !== handover.first)
+      return declareStep(handover, number, node.host, recorded.stayingIds);
   }
   return undefined;
+}
+
+async function stayingNodes({ cluster, name, nodes }: Handover) {
+  const records = await Promise.all(nodes.map((node) => recordOfNode(cluster, name, node)));
+  return records.filter(
+    ({ node, isOnRecordedMachine }) => isOnRecordedMachine && !isGone(node.host),
+  );
+}
+
+const stepName = ({ name, first }: Handover, number: number): string =>
+  `${name}-handover-to-${first.nodeName}-${number}`;
+
+function declareStep(
+  handover: Handover,
+  number: number,
+  host: Host,
+  stayingIds: readonly string[],
+): HostScript {
+  const variables = {
+    ...SwarmHandoverRecord.write({ stayingIds }),
+    WITHIN: String(handover.readyTimeoutSec),
+  };
+  const args = { host, script: new URL("handover.sh", import.meta.url), variables };
+  const options = { ...handover.stepOptions, retainOnDelete: true };
+  return new HostScript(stepName(handover, number), args, options);
 }

@@ -14,6 +14,7 @@ import { SwarmRejoinRecord } from "../../internal/state/records/swarm.ts";
 import { isStepOf, stepNameOf } from "../../internal/state/resource.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { hasPlainAddresses } from "./checkAddresses.ts";
+import { declareHandover, type Handover, repeatHandover } from "./handover.ts";
 import { addressPairOf, type SwarmNode } from "./settings.ts";
 import { type AskedSurvivor, askSurvivors, recordOfNode } from "./survivors.ts";
 import { chooseWayBack, type WayBack } from "./wayBack.ts";
@@ -22,15 +23,10 @@ import { chooseWayBack, type WayBack } from "./wayBack.ts";
 const ELECTION_MS = 20_000;
 const MANAGER_TOKEN = "docker swarm join-token --quiet manager </dev/null";
 
-interface Rejoin {
-  readonly cluster: pulumi.Resource;
-  readonly name: string;
-  readonly nodes: readonly SwarmNode[];
-  readonly first: SwarmNode;
+interface Rejoin extends Handover {
   /** The variables that rejoin.sh shares with node.sh. */
   readonly variables: Variables;
   readonly clusterOptions: pulumi.ComponentResourceOptions | undefined;
-  readonly stepOptions: pulumi.CustomResourceOptions;
 }
 
 /**
@@ -45,7 +41,8 @@ export async function declareRejoin(rejoin: Rejoin): Promise<HostScript | undefi
   if (isOnRecordedMachine || isGone(first.host)) {
     const last = await lastRunOf(stepName(name, first, lastNumber), first.host, cluster);
     const recorded = SwarmRejoinRecord.read(last);
-    return recorded && declareStep(rejoin, lastNumber, recorded.join, recorded.token);
+    const handover = await repeatHandover(rejoin, lastNumber);
+    return recorded && declareStep(rejoin, lastNumber, recorded, handover);
   }
 
   const manager = await managerToJoin(rejoin);
@@ -53,7 +50,8 @@ export async function declareRejoin(rejoin: Rejoin): Promise<HostScript | undefi
   const token = await askHost(manager.host, MANAGER_TOKEN);
   if (typeof token !== "string")
     throw refusal(`the manager ${manager.nodeName} gives no join token: ${token?.message}`);
-  return declareStep(rejoin, lastNumber + 1, manager.address, token);
+  const handover = await declareHandover(rejoin, lastNumber + 1, manager.host);
+  return declareStep(rejoin, lastNumber + 1, { join: manager.address, token }, handover);
 }
 
 /** Each new machine gets a step of its own, because only the creation of a step joins the swarm. */
@@ -74,8 +72,8 @@ async function lastStepNumber(name: string, first: SwarmNode): Promise<number> {
 function declareStep(
   { name, first, variables, stepOptions }: Rejoin,
   number: number,
-  managerAddress: pulumi.Input<string>,
-  token: string,
+  { join, token }: { readonly join: pulumi.Input<string>; readonly token: string },
+  handover: HostScript | undefined,
 ): HostScript {
   return new HostScript(
     stepName(name, first, number),
@@ -86,12 +84,12 @@ function declareStep(
         ...variables,
         ...SwarmRejoinRecord.write({
           ...addressPairOf(first),
-          join: managerAddress,
+          join,
           token: pulumi.secret(token),
         }),
       },
     },
-    { ...stepOptions, retainOnDelete: true },
+    pulumi.mergeOptions(stepOptions, { retainOnDelete: true, dependsOn: handover?.command }),
   );
 }
 

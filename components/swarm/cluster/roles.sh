@@ -1,6 +1,6 @@
 # shellcheck source-path=components/swarm/cluster
 # Sets the role, availability and labels of each node of a swarm. The script runs on a manager.
-# Nodes that are no longer listed in NODES are drained, demoted and removed. Nodes are changed one
+# Nodes that are no longer listed in NODES are demoted, drained and removed. Nodes are changed one
 # at a time, so that the changes never cost the managers their quorum.
 #
 # Variables:
@@ -9,14 +9,10 @@
 #   CLUSTER  the id of the swarm
 #   WITHIN   how many seconds to wait for a node to become ready, and for the tasks of a removed
 #            node to move
-. ../../host/library/prelude.sh
-. ../../host/library/engineObjects.sh
-. ./await.sh
+. ./formerNodes.sh
 . ./locked.sh
-. ../../host/library/text.sh
 
 SUBJECT="swarm ${CLUSTER:?}"
-NAME_LABEL=dockernet.host
 
 check() {
   local messages
@@ -25,7 +21,8 @@ check() {
 }
 
 up() {
-  remove_lost_managers
+  await_declared_managers
+  demote_former_managers
   # The managers come first, because a swarm must never be left without a manager.
   configure_nodes manager
   configure_nodes worker
@@ -43,64 +40,25 @@ holds() {
 
 down() { :; }
 
-# Removes the unreachable managers that are no longer declared. These managers count towards the
-# quorum until they are removed, so they must go before other nodes are promoted.
-remove_lost_managers() {
-  local former_nodes id reachability
-  former_nodes=$(list_former_nodes) || exit
-  for id in $former_nodes; do
-    reachability=$(print_reachability "$id") || exit
-    if [ "$reachability" = unreachable ]; then remove_node "$id"; fi
-  done
+# The swarm keeps its former managers unless their successors are there.
+await_declared_managers() {
+  local id name role
+  while read -r id name role _; do
+    if [ "$role" = manager ]; then await_node "$id" "$name"; fi
+  done <<EOT
+${NODES:?}
+EOT
 }
 
-# Prints the ids of the nodes that were declared once, and are not in NODES. A node without the name
-# label is a person's, unless the node is among the LEAVERS, or is an earlier entry of a declared
-# host.
-# shellcheck disable=SC2016 # templates of Go, not of the shell
-list_former_nodes() {
-  local host='{{.Description.Hostname}}@{{.Status.Addr}}'
-  local mark='{{range $key, $_ := .Spec.Labels}}{{if eq $key "'$NAME_LABEL'"}}named{{end}}{{end}}'
-  local format="{{.ID}} {{.Status.State}} $host $mark"
-  local declared_ids all_ids descriptions
-  declared_ids=$(print_declared_ids) || return
-  all_ids=$(ask_engine node ls --quiet) || return
-  # shellcheck disable=SC2086 # one word a node
-  descriptions=$(ask_engine node inspect --format "$format" $all_ids) || return
-  echo "$descriptions" | awk -v declared_ids="$declared_ids" -v leavers="${LEAVERS-}" '
-    { id = $1; state = $2; host = $3; mark = $4 }
-    index(declared_ids, id) { is_declared[host] = 1; next }
-    mark == "named" || index(leavers, id) { print id; next }
-    state != "ready" { host_of[id] = host }
-    END { for (id in host_of) if (host_of[id] in is_declared) print id }'
-}
-
-print_declared_ids() { echo "${NODES:?}" | awk '{ printf "%s ", $1 }'; }
-
-# print_reachability ID: prints whether a manager is reachable or unreachable. Prints nothing for a
-# worker, and for a node that is gone.
-print_reachability() { inspect_object node "$1" '{{with .ManagerStatus}}{{.Reachability}}{{end}}'; }
-
-# remove_node ID: removes a node from the swarm, demoting it first if it is a voting manager. A
-# manager that was left behind by `docker swarm init --force-new-cluster` has no vote, and Docker
-# refuses to demote it.
-remove_node() {
-  local reachability
-  reachability=$(print_reachability "$1") || exit
-  if [ -n "$reachability" ]; then
-    update_node "$1" --role worker "$1"
-    await "$WITHIN" is_worker "$1" ||
-      refuse "a node that is to be removed is still a manager after $WITHIN s"
-  fi
-  run_docker node rm --force "$1" >/dev/null
-}
+# await_node ID NAME
+await_node() { await "$WITHIN" is_ready "$1" || refuse "the node $2 is not ready after $WITHIN s"; }
 
 # configure_nodes ROLE: applies the settings of all declared nodes with that role.
 configure_nodes() {
   local id name role availability labels
   while read -r id name role availability labels; do
     [ "$role" = "$1" ] || continue
-    await "$WITHIN" is_ready "$id" || refuse "the node $name is not ready after $WITHIN s"
+    await_node "$id" "$name"
     apply_node_settings "$id" "$name" "$role" "$availability" "$labels $NAME_LABEL=$name"
     await_role "$id" "$name" "$role"
   done <<EOT
@@ -145,7 +103,7 @@ remove_former_nodes() {
     [ -n "$state" ] || continue # The node is gone already.
     # Drain only a node that is ready, because a node that is down never gives up its tasks.
     if [ "$state" = ready ]; then drain_node "$id"; fi
-    remove_node "$id"
+    run_docker node rm --force "$id" >/dev/null
   done
 }
 
@@ -203,36 +161,11 @@ is_reachable() {
   is_node_described_as "$1" '{{with .ManagerStatus}}{{.Reachability}}{{end}}' reachable
 }
 
-is_worker() {
-  is_node_described_as "$1" '{{.Spec.Role}}{{with .ManagerStatus}} manages{{end}}' worker
-}
-
-# is_node_described_as ID FORMAT TEXT
-is_node_described_as() {
-  local description
-  description=$(run_docker node inspect --format "$2" "$1" 2>/dev/null) || return 1
-  [ "$description" = "$3" ]
-}
-
 has_no_tasks() {
   local tasks
   tasks=$(run_docker node ps --filter desired-state=running --quiet "$1" 2>/dev/null) || return 1
   [ -z "$tasks" ]
 }
-
-run_docker() { timeout 60 docker "$@" </dev/null; }
-
-# update_node NAME ARGUMENT...: runs `docker node update`. NAME is only for the error message.
-update_node() {
-  local name="$1"
-  local messages
-  shift
-  messages=$(run_docker node update "$@" 2>&1) ||
-    refuse "the node $name could not be changed: $(print_reason "$messages")"
-}
-
-# print_reason MESSAGES: prints the beginning of the last line of a docker command's output.
-print_reason() { printf %.200s "${1##*"$NEWLINE"}"; }
 
 # refuse_as_manager MESSAGE: exits after this host has failed to answer as a manager.
 refuse_as_manager() {

@@ -18,6 +18,7 @@ export type AskedSurvivor = Survivor & SwarmNode;
 interface NodeRecord {
   readonly node: SwarmNode;
   readonly isOnRecordedMachine: boolean;
+  readonly id: string | undefined;
   readonly address: string | undefined;
   readonly clusterId: string | undefined;
   readonly wasManager: boolean;
@@ -36,6 +37,7 @@ export async function recordOfNode(
   return {
     node,
     isOnRecordedMachine: last !== undefined && (await isMachineOfRun(host, last)),
+    id: recorded?.id,
     address: recorded?.address,
     clusterId: recorded?.clusterId,
     wasManager: !recorded || recorded.isFirstManager || role === "manager",

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { naming } from "../../support/assertions.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { SWARM_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
 import { replaceSwarmVm, STARTS } from "../../support/vms/stories.ts";
@@ -21,6 +20,7 @@ describe("a swarm of 1.4.0 with public addresses, whose hosts have `identity`", 
   it("restarts nothing when `resource` takes the place of `identity`, or `identity` comes back", async () => {
     const before = await starts();
     await project().install();
+    await project().runs("pulumi config set dockernet:acceptClearTraffic true");
     project().edit({ lacksResource: false, bootSec: undefined });
     for (const hasIdentity of [false, true, false]) {
       project().edit({ hasIdentity });
@@ -30,16 +30,8 @@ describe("a swarm of 1.4.0 with public addresses, whose hosts have `identity`", 
     await project().isUnchanged();
   });
 
-  it("refuses the preview that replaces the manager new first", async () => {
-    project().replace("s1", false);
-    naming(
-      "s1",
-      "vm-s1",
-      "deleteBeforeReplace",
-    )({
-      message: await project().refusal("pulumi preview"),
-    });
-  });
+  it("replaces the manager new first", () =>
+    replaceSwarmVm(project(), { vm: "s1", order: "new first", former: "alive" }));
 
   it("replaces the manager old first, and waits for an address that comes 30 s after sshd", async () => {
     project().editVm("s1", { isAddressLate: true });

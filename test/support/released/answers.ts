@@ -38,7 +38,6 @@ import { isCommand, type StoredResource } from "../../../components/internal/sta
 import { scriptRunOf } from "../../../components/internal/state/scriptRun.ts";
 import { digest } from "../../../components/internal/util/digest.ts";
 import { nameIn, typeIn } from "../../../components/internal/util/urn.ts";
-import { handoverProblem } from "../../../components/swarm/cluster/handover.ts";
 import { undeclaredNodeIds } from "../../../components/swarm/cluster/leavers.ts";
 import { idsOf } from "../../../lab/operate/orphans/state.ts";
 import { keptDataOf } from "../../../lab/operate/state/keptData.ts";
@@ -185,7 +184,6 @@ function ofEtcd(state: State): Answer[] {
 }
 
 function ofSwarms(state: State): Answer[] {
-  const newcomer = [{ nodeName: "new", address: "198.51.100.7", role: "manager" }];
   const first = SwarmNodeRecord.readAll(state).find(({ isFirstManager }) => isFirstManager);
   return [
     [
@@ -196,7 +194,6 @@ function ofSwarms(state: State): Answer[] {
       ]),
     ],
     ["undeclared nodes", undeclaredNodeIds(state, "swarm", [])],
-    ["handover is refused", handoverProblem(state, "swarm", newcomer, undefined) !== undefined],
     ...eachRecord("roles", state, SwarmRolesRecord, ({ clusterId, nodes, leaverIds }) => [
       clusterId,
       nodes,

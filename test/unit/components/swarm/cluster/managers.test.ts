@@ -1,15 +1,6 @@
 import assert from "node:assert/strict";
-import { admittedLines } from "../../../../../components/host/guard/claim.ts";
 import type { Standing } from "../../../../../components/host/machines/standing.ts";
-import { GuardRecord } from "../../../../../components/internal/state/records/host.ts";
-import { handoverProblem } from "../../../../../components/swarm/cluster/handover.ts";
 import { chooseWayBack, type Survivor } from "../../../../../components/swarm/cluster/wayBack.ts";
-import {
-  privateAddress,
-  recordedSwarm,
-  sshAddress,
-  swarmScript,
-} from "../../../../support/vms/recordedSwarm.ts";
 
 describe("a first manager on a new machine", () => {
   const SILENT = new Error("Connection timed out");
@@ -73,43 +64,4 @@ describe("a first manager on a new machine", () => {
       JSON.stringify(wayFor([worker(SILENT), worker(standing({})), worker(SILENT)])),
       /RECOVER node2,node4"/,
     ));
-});
-
-describe("an update from the managers 1, 2 and 3", () => {
-  function problemFor(
-    numbers: number[],
-    addressOf: typeof sshAddress,
-    { role = "manager", isGuarded = true } = {},
-  ) {
-    const addresses = [addressOf(1)];
-    const admitted = admittedLines(addresses, [1, 2, 3].map(addressOf));
-    const guard = swarmScript(
-      "guard-of-node1",
-      1,
-      GuardRecord.format({ claimName: "claim", owner: "shop/production", addresses, admitted }),
-      { within: "$dockernet:index:PortGuard" },
-    );
-    const state = [
-      ...recordedSwarm(["manager", "manager", "manager"], addressOf),
-      ...(isGuarded ? [guard] : []),
-    ];
-    const nodes = numbers.map((number) => ({
-      nodeName: `node${number}`,
-      address: addressOf(number),
-      role: number === 4 ? role : "manager",
-    }));
-    return handoverProblem(state, "swarm", nodes, isGuarded ? numbers.map(addressOf) : undefined);
-  }
-
-  it("to 2, 3 and 4 is refused with public addresses, and each of the two steps is not", () => {
-    assert.match(problemFor([2, 3, 4], sshAddress) ?? "", /Add node4.*Remove node1/s);
-    assert.equal(problemFor([1, 2, 3, 4], sshAddress), undefined);
-    assert.equal(problemFor([2, 3], sshAddress), undefined);
-  });
-
-  it("to 2, 3 and 4 passes with private addresses, without guards, and for a worker", () => {
-    assert.equal(problemFor([2, 3, 4], privateAddress), undefined);
-    assert.equal(problemFor([2, 3, 4], sshAddress, { isGuarded: false }), undefined);
-    assert.equal(problemFor([2, 3, 4], sshAddress, { role: "worker" }), undefined);
-  });
 });
