@@ -13,12 +13,13 @@ const hosts = twoHosts("10.98.7.0/24");
 const members = hosts.map(({ name, address, host }) => ({ memberName: name, address, host }));
 const { clientUrls, token: clusterToken } = new EtcdCluster("etcd", { members, tls: false });
 
+const peers = hosts.map(({ address }) => address);
 const engines = hosts.map(({ name, address, host }) => {
   const endpoint = clientUrls.apply((urls) => urls[name] ?? "");
   return {
     host,
     address,
-    store: new ClusterStoreEngine(name, { host, address, endpoint, clusterToken }).store,
+    store: new ClusterStoreEngine(name, { host, address, peers, endpoint, clusterToken }).store,
   };
 });
 const net = new OverlayNetwork("net", {

@@ -5,16 +5,20 @@ import { awaitAddresses } from "../host/access/lateAddresses.ts";
 import { appendToChain, engineChainKey } from "../host/engine/dependencyChain.ts";
 import { PortGuard } from "../host/guard/PortGuard.ts";
 import { type Host, HostScript } from "../host/HostScript.ts";
+import { isGone } from "../host/machines/host.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { stackOwner } from "../internal/pulumi/ownLabels.ts";
+import { refusal } from "../internal/pulumi/sdk.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import { isAddress } from "../internal/util/cidr.ts";
 import { socketProblem } from "../internal/util/dockerNames.ts";
 import { portProblem } from "../internal/util/numbers.ts";
+import { isPublic } from "../internal/util/ranges.ts";
+import { acceptsClearTraffic, clearTrafficProblem } from "./clearTraffic.ts";
 
 export interface ClusterStoreEngineArgs {
   /**
@@ -54,7 +58,7 @@ export interface ClusterStoreEngineArgs {
   readonly clusterToken: pulumi.Input<string>;
   /**
    * IPv4 address at which the other engines reach this host. The address must be assigned to an
-   * interface of the host.
+   * interface of the host. A public address needs the setting `dockernet:acceptClearTraffic`.
    */
   readonly address: pulumi.Input<string>;
   /**
@@ -77,9 +81,9 @@ export interface ClusterStoreEngineArgs {
    */
   readonly guardPorts?: boolean;
   /**
-   * IPv4 addresses of the other engines, which `guardPorts` admits. If `address` is public, the
-   * ports stay open without this argument.
-   * @default - none: a private `address` admits all private addresses
+   * IPv4 addresses or subnets of the other engines, such as `10.0.0.0/24`. `guardPorts` admits
+   * nobody else. For an engine that stays alone, pass an empty list.
+   * @default - none, which is refused unless `guardPorts` is false
    */
   readonly peers?: pulumi.Input<pulumi.Input<string>[]>;
   /**
@@ -115,8 +119,9 @@ export interface ClusterStoreEngineArgs {
  * const etcd = new EtcdCluster("etcd", { members: [{ memberName: "node1", address, host }] });
  * const { clientUrls, token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
  * const endpoint = clientUrls.apply((urls) => urls.node1 ?? "");
+ * const peers = ["10.0.0.12"];
  * const credentials = { caCertificate, clientCertificate, clientKey };
- * export const { store } = new ClusterStoreEngine("engine", { host, endpoint, clusterToken, address, ...credentials });
+ * export const { store } = new ClusterStoreEngine("engine", { host, endpoint, clusterToken, address, peers, ...credentials });
  * ```
  */
 export class ClusterStoreEngine extends pulumi.ComponentResource {
@@ -129,14 +134,15 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
   constructor(name: string, args: ClusterStoreEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ClusterStoreEngine", name, {}, componentOptions(opts));
     const { address: validAddress, port, store, listen } = validate(this, args);
-    const { host, guardPorts = true, peers: members } = args;
+    const { host, guardPorts = true, peers } = args;
+    if (guardPorts && peers === undefined) throw refusal(MISSING_PEERS, this);
     const address = gated(validAddress, awaitAddresses(host, [validAddress]));
     // The guard waits for etcd, whose installation brings iproute2 to a host that lacks it.
     const addresses = [gatedExceptInPreview(address, args.endpoint)];
     const guard = guardPorts
       ? new PortGuard(
           `${name}-guard`,
-          { host, kind: "store", addresses, members },
+          { host, kind: "store", addresses, nodes: [], peers: peers ?? [] },
           childOptions(opts, { parent: this }),
         )
       : undefined;
@@ -181,8 +187,18 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
   }
 }
 
+const MISSING_PEERS =
+  "the argument peers is missing. List the addresses of the other engines, or their subnet, such as " +
+  '["10.0.0.0/24"]. If your own firewall closes the ports 7946 and 4789, set guardPorts to false';
+
 function validate(component: pulumi.Resource, args: ClusterStoreEngineArgs) {
-  const address = checked(component, args.address, addressProblem);
+  const isAlone = Array.isArray(args.peers) && args.peers.every((peer) => peer === args.address);
+  const mayBePublic = isAlone || isGone(args.host) || acceptsClearTraffic();
+  const address = checked(
+    component,
+    args.address,
+    (known) => addressProblem(known) ?? (mayBePublic ? undefined : exposureProblem(known)),
+  );
   const { caCertificate = "", clientCertificate: certificate = "", clientKey: key = "" } = args;
   const secure = args.clientKey !== undefined;
   const store = checked(
@@ -265,3 +281,12 @@ const addressProblem = (address: string) =>
   isAddress(address)
     ? undefined
     : `expected an IPv4 address to advertise, got ${JSON.stringify(address)}`;
+
+/** Only a swarm has the keys to encrypt an overlay. */
+function exposureProblem(address: string): string | undefined {
+  if (!isPublic(address)) return undefined;
+  return clearTrafficProblem(
+    `the address ${address} is public, and the overlays of a cluster store cannot be encrypted`,
+    ["Give the engines addresses of a private network or VPN", "Use a SwarmCluster instead"],
+  );
+}

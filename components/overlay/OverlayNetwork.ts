@@ -96,9 +96,10 @@ const NETWORK_ID = "[0-9a-f]{64}";
  * const members = hosts.map(({ name, address, host }) => ({ memberName: name, address, host }));
  * const etcd = new dockernet.EtcdCluster("etcd", { members });
  * const { clientUrls, token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
+ * const peers = hosts.map(({ address }) => address);
  * const engines = hosts.map(({ name, address, host }) => {
  *   const endpoint = clientUrls.apply((urls) => urls[name] ?? "");
- *   const cluster = { endpoint, clusterToken, caCertificate, clientCertificate, clientKey };
+ *   const cluster = { endpoint, clusterToken, peers, caCertificate, clientCertificate, clientKey };
  *   return { host, address, store: new dockernet.ClusterStoreEngine(name, { host, address, ...cluster }).store };
  * });
  *

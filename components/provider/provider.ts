@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import type { ConstructResult, Provider } from "@pulumi/pulumi/provider/index.js";
 import * as components from "../index.ts";
+import { valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { argumentProblem } from "./argumentProblem.ts";
 import { readArguments } from "./readArguments.ts";
 import { componentOf, isComponent, nameOf, type Property, SCHEMA_TEXT, VERSION } from "./schema.ts";
@@ -58,7 +59,11 @@ export class DockernetProvider implements Provider {
       output,
       outputOf(resource[output], property, urn),
     ]);
-    return { urn, state: Object.fromEntries(outputs) };
+    const state = Object.fromEntries(outputs);
+    // A provider cannot fail the program at its end, so the component fails at its own end.
+    await Promise.allSettled([valueIfKnown(state)]);
+    if (pulumi.log.hasErrors()) throw new Error(`${name} has failed; the errors above say why`);
+    return { urn, state };
   }
 }
 

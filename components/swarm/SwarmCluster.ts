@@ -28,11 +28,9 @@ import { checkAddresses, hasPlainAddresses } from "./cluster/checkAddresses.ts";
 import { checkJoin } from "./cluster/checkJoin.ts";
 import { checkPools } from "./cluster/checkPools.ts";
 import { declaredNodes } from "./cluster/declaredNodes.ts";
-import { refuseGuardedHandover } from "./cluster/handover.ts";
 import { leaverIdsOf } from "./cluster/leavers.ts";
 import { declareRejoin } from "./cluster/rejoin.ts";
 import { findRemovedNodes } from "./cluster/removedNodes.ts";
-import { refuseManagersReplacedNewFirst } from "./cluster/replacementOrder.ts";
 import {
   addressPairOf,
   dataPortProblem,
@@ -81,9 +79,9 @@ export interface SwarmClusterArgs {
    */
   readonly guardPorts?: boolean;
   /**
-   * Further IPv4 addresses that `guardPorts` admits, such as the public address of a node that a
+   * Further IPv4 addresses or subnets that `guardPorts` admits, such as the address of a node that a
    * person joins.
-   * @default - none: the nodes are admitted, and at a private address all private addresses too
+   * @default - none: only the nodes are admitted
    */
   readonly peers?: pulumi.Input<pulumi.Input<string>[]>;
   /**
@@ -176,16 +174,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
     if (hasPlainAddresses(nodes)) noteHarmless(this, opts);
     const isGuarded = args.guardPorts !== false;
-    const declaredMembers = pulumi
-      .all([nodes.filter(isAlive).flatMap(addressesOf), args.peers ?? []])
-      .apply(([ofNodes, peers]) => [...ofNodes, ...peers]);
     const removedIds = valueIfKnown(validPlaces).then(async () => {
-      if (isGuarded) await refuseManagersReplacedNewFirst(this, name, nodes);
       await refuseDeadSwarmLeavers(
         name,
         nodes.map(({ nodeName }) => nodeName),
       );
-      await refuseGuardedHandover(name, nodes, isGuarded ? declaredMembers : undefined);
       await checkAddresses(this, name, nodes, opts);
       return findRemovedNodes(this, name, nodes);
     });
@@ -229,7 +222,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
         opts,
       ),
     );
-    const members = gated(declaredMembers, checkedPools.then(Boolean));
+    const members = gated(nodes.filter(isAlive).flatMap(addressesOf), checkedPools.then(Boolean));
     // Every node waits for all guards, because the other nodes must admit a node before it joins.
     const guards = (isGuarded ? nodes : []).map(
       (member) =>
@@ -239,7 +232,8 @@ export class SwarmCluster extends pulumi.ComponentResource {
             host: member.host,
             kind: "swarm",
             addresses: addressesOf(member),
-            members,
+            nodes: members,
+            peers: args.peers ?? [],
             dataPort: port,
           },
           childOptions(opts, { parent: this }),
@@ -256,6 +250,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
         name,
         nodes,
         first,
+        readyTimeoutSec,
         variables: sharedVariables,
         clusterOptions: opts,
         stepOptions: afterGuards,

@@ -8,13 +8,14 @@ import { childOptions, componentOptions } from "../internal/pulumi/childOptions.
 import { gated, gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { ownLabels } from "../internal/pulumi/ownLabels.ts";
-import { NodeNetworksRecord } from "../internal/state/records/swarm.ts";
+import { NodeNetworksRecord, SwarmNetworkRecord } from "../internal/state/records/swarm.ts";
 import { networkNameProblem } from "../internal/util/dockerNames.ts";
 import { labelLines, labelLinesProblem } from "../internal/util/labelLines.ts";
 import { reservedProblem } from "../internal/util/ranges.ts";
 import { mtuProblem, mtuVariables } from "../overlay/network/mtu.ts";
 import { swarmAccessOf } from "./cluster/clusterArgument.ts";
 import { checkSubnet } from "./network/checkSubnet.ts";
+import { isEncryptedByDefault } from "./network/defaultEncryption.ts";
 import { compareEngines } from "./network/encryption.ts";
 import type { SwarmCluster } from "./SwarmCluster.ts";
 
@@ -55,11 +56,9 @@ export interface SwarmNetworkArgs {
    */
   readonly internal?: pulumi.Input<boolean>;
   /**
-   * True to encrypt packets between hosts (IPsec ESP). Every host's kernel needs ESP support
-   * (`esp4`). Without ESP, Docker still creates the network but no packets arrive, so the component
-   * refuses a `manager` or a node in `users` whose kernel lacks ESP. Firewalls between the hosts
-   * must let IP protocol 50 through.
-   * @default false
+   * True to encrypt packets between hosts (docs/guides/security.md#encrypted-overlays). A host whose
+   * kernel lacks ESP (`esp4`) is refused, and firewalls must let IP protocol 50 through.
+   * @default - true for a new network if a node has a public address, otherwise false
    */
   readonly encrypted?: pulumi.Input<boolean>;
   /**
@@ -109,6 +108,8 @@ export class SwarmNetwork extends pulumi.ComponentResource {
   readonly networkId: pulumi.Output<string>;
   /** The network's name, to pass to a container or service. */
   readonly networkName: pulumi.Output<string>;
+  /** @internal */
+  readonly isEncrypted: pulumi.Output<boolean>;
 
   constructor(
     name: string,
@@ -121,7 +122,13 @@ export class SwarmNetwork extends pulumi.ComponentResource {
     const args = { ...given, ...swarmAccessOf(this, given), users };
     const { networkName, subnet = "", mtu = 0, labels = {} } = args;
     const known = checked(this, { networkName, subnet, mtu, labels }, networkProblem);
-    const ENCRYPTED = pulumi.output(args.encrypted ?? false).apply(String);
+    const byDefault = pulumi
+      .output(args.encrypted)
+      .apply((chosen) =>
+        pulumi.output(chosen === undefined && isEncryptedByDefault(this, name, args, opts)),
+      );
+    this.isEncrypted = pulumi.all([args.encrypted, byDefault]).apply((both) => both.includes(true));
+    const ENCRYPTED = this.isEncrypted.apply(String);
     const others = (args.users ?? []).map(({ host }) => ({ host, joined: args.clusterId }));
     const { MTU, OTHER_MTUS } = mtuVariables(
       name,
@@ -148,7 +155,15 @@ export class SwarmNetwork extends pulumi.ComponentResource {
       {
         host: args.manager,
         script: new URL("network/network.sh", import.meta.url),
-        variables: { ...identity, OTHER_MTUS, ...NodeNetworksRecord.write({ nodeNetworks }) },
+        variables: {
+          ...identity,
+          OTHER_MTUS,
+          ...NodeNetworksRecord.write({ nodeNetworks }),
+          ...SwarmNetworkRecord.write({
+            isEncrypted: this.isEncrypted,
+            isEncryptedByDefault: byDefault,
+          }),
+        },
         identity: Object.keys(identity),
         livesOn: ["CLUSTER"],
         spansHosts: true,
@@ -171,7 +186,7 @@ export class SwarmNetwork extends pulumi.ComponentResource {
         ).stdout,
     );
 
-    const compared = pulumi.all([args.encrypted, network.done]).apply(async ([isEncrypted]) => {
+    const compared = pulumi.all([this.isEncrypted, network.done]).apply(async ([isEncrypted]) => {
       if (isEncrypted) await warnOfMixedEngines(this, args);
     });
 

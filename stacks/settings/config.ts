@@ -28,6 +28,7 @@ const STRUCTURED = new Set<string>([
   "hostImages",
   "probes",
   "guardPorts",
+  "acceptClearTraffic",
   "shortOutputs",
   ...LAB_NAMES,
 ]);

@@ -32,8 +32,8 @@ export function publicAddressWarnings(config: Config): string[] {
   for (const { name, address, gone } of onAllHosts ? hosts : []) {
     if (!isPublic(address) || gone) continue;
     warnings.push(
-      `hosts.${name}.address: ${address} is public, and overlay networks and etcd without TLS ` +
-        "neither encrypt nor authenticate; prefer a private address, with the public address as sshAddress",
+      `hosts.${name}.address: ${address} is public, so overlays need encryption, and etcd needs TLS; ` +
+        "prefer a private address, with the public address as sshAddress",
     );
   }
   const publishesPorts = reservations.some(({ ports }) => ports.length > 0);

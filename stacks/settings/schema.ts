@@ -57,6 +57,10 @@ export const Settings = z.strictObject({
       "Whether the labs `overlay` and `swarm` close their engines' ports to strangers; " +
         "by default on your hosts, but not on practice nodes",
     ),
+  acceptClearTraffic: z
+    .boolean(expected("true or false"))
+    .default(false)
+    .describe("Whether overlays between public addresses may send their traffic unencrypted"),
   shortOutputs: z
     .boolean(expected("true or false"))
     .default(false)

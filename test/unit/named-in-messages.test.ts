@@ -115,7 +115,7 @@ describe("whatever a message names exists for its reader", function () {
 
   it("a setting with the prefix dockernet:", () => {
     /** The settings that the package reads in any program. */
-    const ofAnyProgram = ["probes", "discardData"];
+    const ofAnyProgram = ["probes", "discardData", "acceptClearTraffic"];
     const pattern = /(?<![<\w/-])dockernet:(?!index|compose)([a-z]\w*(?:\.[a-z]\w*)*)/g;
     const exists = ([, path = ""]: RegExpExecArray) =>
       [...settings, ...ofAnyProgram].includes(path);

@@ -96,13 +96,9 @@ export class ProjectResources {
     if (driver === "overlay") {
       const { swarm } = this.connected;
       if (!swarm) throw new Error(`the network ${key} is on several hosts, which have no swarm`);
-      const { networkName, networkId } = declareOverlay(
-        this.context,
-        network,
-        swarm,
-        this.optionsOn(),
-      );
-      const proof = proveOverlay(this, this.paths, network, networkId);
+      const overlay = declareOverlay(this.context, network, swarm, this.optionsOn());
+      const { networkName, networkId } = overlay;
+      const proof = proveOverlay(this, this.paths, network, overlay);
       return { networkName: gated(networkName, proof), networkId };
     }
     const connection = this.connected.connectionTo(hosts[0]);

@@ -26,7 +26,7 @@ export function declareOverlay(
     users: others.map((host) => ({ host: sshHostNamed(args, host) })),
     subnet: composeSubnetsOf(declared).subnet,
     internal: declared.internal,
-    encrypted: isEncrypted(declared),
+    encrypted: isEncrypted(declared) ? true : undefined,
     mtu: args.overlayMtu,
     labels: { ...declared.labels, ...stackLabels(ownIdentity()), ...args.labels },
   };

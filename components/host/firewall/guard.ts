@@ -31,9 +31,9 @@ export function guardDrops(
 /** An exception that a person adds to the chain would count as drift, so the fix is no rule. */
 export const droppedByGuard = (traffic: string): Finding =>
   problem("port-guard", `dockernet's port guard drops ${traffic}`, {
-    why: "the guard admits only the cluster's members, at the host's address in the cluster",
+    why: "the guard admits only the cluster's members and peers, at the host's address in the cluster",
     fix: markAsPlaced(
-      sh`if the sender belongs to the cluster, declare its host, and run pulumi up`,
+      sh`if the sender belongs to the cluster, declare its host or list its address in peers, and run pulumi up`,
     ),
     caution: "an admitted sender can put packets into every overlay network",
   });

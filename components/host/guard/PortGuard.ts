@@ -2,29 +2,33 @@ import * as pulumi from "@pulumi/pulumi";
 import { checked } from "../../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../../internal/pulumi/childOptions.ts";
 import { noteHarmless } from "../../internal/pulumi/independent.ts";
-import { logWarning } from "../../internal/pulumi/log.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { declareChildrenAsync, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
 import { GuardRecord } from "../../internal/state/records/host.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
+import { isAddress } from "../../internal/util/cidr.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { PORTS } from "../../internal/util/ports.ts";
-import { isPublic } from "../../internal/util/ranges.ts";
 import { lastRunOf } from "../access/lastRun.ts";
-import { peersProblem } from "../docker/peers.ts";
 import { type Host, HostScript } from "../HostScript.ts";
 import { isGone } from "../machines/host.ts";
-import { admittedLines, nextClaimName } from "./claim.ts";
-import { type ClusterKind, publicAddressWarning, resultWarning } from "./warnings.ts";
+import { admittedLines, nextClaimName, sendersProblem } from "./claim.ts";
+import { declaredGuards, GUARD_SCRIPT, leaversOf, refuseShutOutMembers } from "./narrowing.ts";
+import { reportResult, warnOfLastAttempt } from "./result.ts";
+
+/** A swarm, or engines with a cluster store. */
+type ClusterKind = "swarm" | "store";
 
 export interface PortGuardArgs {
   readonly host: Host;
   readonly kind: ClusterKind;
   /** The host's address in the cluster, and in a swarm also the host's data address. */
   readonly addresses: readonly pulumi.Input<string>[];
-  /** The addresses of the cluster's members. Undefined if the program does not list the members. */
-  readonly members: pulumi.Input<pulumi.Input<string>[]> | undefined;
+  /** The addresses of the nodes that the cluster's component declares. */
+  readonly nodes: pulumi.Input<pulumi.Input<string>[]>;
+  /** The further addresses and subnets to admit. */
+  readonly peers: pulumi.Input<pulumi.Input<string>[]>;
   readonly dataPort?: pulumi.Input<number>;
 }
 
@@ -40,50 +44,52 @@ export class PortGuard extends pulumi.ComponentResource {
     noteHarmless(this, opts);
     const { host, kind } = args;
     const own = pulumi.all([...args.addresses]);
-    const others = checked(this, args.members ?? [], peersProblem);
-    const members = pulumi.all([own, others]).apply((both) => [...new Set(both.flat())].sort());
-    const admitted = pulumi.all([own, members]).apply((both) => admittedLines(...both));
+    const nodes = pulumi.output(args.nodes).apply(sortedSet);
+    const peers = checked(this, args.peers, sendersProblem);
+    const senders = pulumi.all([own, nodes, peers]).apply((all) => sortedSet(all.flat()));
+    const admitted = pulumi.all([own, senders]).apply((both) => admittedLines(...both));
     const dataPort = pulumi.output(args.dataPort ?? PORTS.vxlan);
+    if (!isGone(host)) declaredGuards().set(name, own);
 
     const declared = declareChildrenAsync(this, async () => {
-      const publicAddress = (await valueIfKnown(own))?.find(isPublic);
-      if (publicAddress !== undefined && !isGone(host)) {
-        const knowsMembers = args.members !== undefined;
-        await logWarning(publicAddressWarning(publicAddress, kind, knowsMembers), this);
-        if (!knowsMembers) return;
+      const lastRun = await lastRunOf(name, host, this);
+      const last = GuardRecord.read(lastRun);
+      const lines = await valueIfKnown(admitted);
+      const claim = await chooseClaim(this, host, lastRun, lines);
+      const leavers = last && lines ? await leaversOf(last, lines) : [];
+      const attempt = (last?.attempt ?? 0) + Number(last?.doubt !== undefined);
+      const record = { claimName: claim.name, owner: stackOwner(), leavers, attempt };
+      const variables = {
+        ...GuardRecord.write({ ...record, addresses: own, nodes, admitted }),
+        KIND: kind,
+        PORTS: dataPort.apply((port) => portsOf(kind, port).join(" ")),
+        MEMBERS: senders.apply((all) => all.filter(isAddress).join(" ")),
+        RESTORE,
+      };
+      if (last && pulumi.runtime.isDryRun() && !isGone(host)) {
+        await refuseShutOutMembers(name, host, last, variables);
+        if (last.doubt !== undefined) await warnOfLastAttempt(this, last.doubt);
       }
-      const claim = await chooseClaim(this, name, host, admitted);
-      const script = new HostScript(
+      const { stdout } = new HostScript(
         name,
         {
           host,
-          script: new URL("guard.sh", import.meta.url),
-          variables: {
-            ...GuardRecord.write({
-              claimName: claim.name,
-              owner: stackOwner(),
-              addresses: own,
-              admitted,
-            }),
-            KIND: kind,
-            PORTS: dataPort.apply((port) => portsOf(kind, port).join(" ")),
-            MEMBERS: members.apply((addresses) => addresses.join(" ")),
-            RESTORE,
-          },
+          script: GUARD_SCRIPT,
+          variables,
           identity: GuardRecord.variables("claimName"),
           overlaps: claim.isSuccessor,
-          expected: "closed|until-reboot|(open|tried) .+",
+          expected: "closed|until-reboot|open [0-9]+ .+",
         },
         childOptions(opts, { parent: this }),
       );
-      pulumi.all([script.stdout, script.command.urn]).apply(async ([result, urn]) => {
-        const warning = resultWarning(result, urn);
-        if (warning && !isGone(host)) await logWarning(warning, this);
-      });
+      if (isGone(host)) return;
+      stdout.apply((printed) => reportResult({ guard: this, name, attempt }, printed));
     });
     this.registerOutputs(Promise.allSettled([declared]).then(() => ({})));
   }
 }
+
+const sortedSet = (items: readonly string[]): string[] => [...new Set(items)].sort();
 
 function portsOf(kind: ClusterKind, dataPort: number): string[] {
   const ofOverlays = [`tcp/${PORTS.gossip}`, `udp/${PORTS.gossip}`, `udp/${dataPort}`];
@@ -93,16 +99,14 @@ function portsOf(kind: ClusterKind, dataPort: number): string[] {
 /** `isSuccessor` is true if the step's former claim has another name, so that both can exist. */
 async function chooseClaim(
   guard: PortGuard,
-  step: string,
   host: Host,
-  admitted: pulumi.Output<string[]>,
+  last: ScriptRun | undefined,
+  admitted: readonly string[] | undefined,
 ): Promise<{ readonly name: string; readonly isSuccessor: boolean }> {
-  const last = await lastRunOf(step, host, guard);
   const claim = GuardRecord.read(last);
   const firstName = digest(await valueIfKnown(guard.urn));
   if (!last || !claim) return { name: firstName, isSuccessor: false };
-  const lines = await valueIfKnown(admitted);
-  let next = lines ? nextClaimName(claim, lines) : claim.claimName;
+  let next = admitted ? nextClaimName(claim, admitted) : claim.claimName;
   // A new stack may take the former name of a renamed stack, and would then write the same claim.
   if (claim.owner !== stackOwner()) next = firstName;
   // Pulumi would delete the former claim through the recorded login, which must still work.

@@ -1,20 +1,21 @@
 import type { GuardRecord } from "../../internal/state/records/host.ts";
-import { isInside } from "../../internal/util/cidr.ts";
+import { isAddress, isInside, parseCidr } from "../../internal/util/cidr.ts";
 import { digest } from "../../internal/util/digest.ts";
-import { isPublic, NOT_PUBLIC } from "../../internal/util/ranges.ts";
 
-/**
- * Returns the lines of the variable ADMITTED in guard.sh. A public address admits only the members.
- * A private address also admits all private ranges, but no public stranger: a cloud's NAT delivers
- * packets from the Internet to the private address.
- */
-export function admittedLines(own: readonly string[], members: readonly string[]): string[] {
-  const lines = own.flatMap((address) => {
-    const ranges = isPublic(address) ? [] : NOT_PUBLIC;
-    const singles = isPublic(address) ? members : members.filter(isPublic);
-    const sources = [...ranges, ...singles.map((member) => `${member}/32`)];
-    return sources.map((source) => `${source} ${address}`);
-  });
+/** Returns an error message unless each sender is an IPv4 address or subnet. */
+export function sendersProblem(senders: readonly string[]): string | undefined {
+  try {
+    for (const sender of senders) if (!isAddress(sender)) parseCidr(sender);
+    return undefined;
+  } catch (error) {
+    return `peers: ${(error as Error).message}`;
+  }
+}
+
+/** Returns the lines of the variable ADMITTED in guard.sh, for senders that are addresses or subnets. */
+export function admittedLines(own: readonly string[], senders: readonly string[]): string[] {
+  const sources = senders.map((sender) => (isAddress(sender) ? `${sender}/32` : sender));
+  const lines = own.flatMap((address) => sources.map((source) => `${source} ${address}`));
   return [...new Set(lines)].sort();
 }
 

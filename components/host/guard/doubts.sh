@@ -69,7 +69,7 @@ list_member_doubts() {
   other_members=$(list_other_hosts "$1") || return
   for member in $other_members; do
     if ! is_admitted "$member"; then
-      echo "the member $member is not declared; declare that host, or list its address in peers"
+      echo "the member $member is not declared; declare that host, list its address in peers, or remove the member from the cluster"
       continue
     fi
     device=$(print_route_field "$member" dev) || return
@@ -86,7 +86,7 @@ list_source_doubts() {
   for member in $other_members; do
     source_address=$(print_route_field "$member" src) || return
     if [ -n "$source_address" ] && ! is_admitted "$source_address"; then
-      echo "this host reaches $member from $source_address; make $source_address its address in the cluster"
+      echo "this host reaches $member from $source_address; make $source_address its address in the cluster, or list that address in peers"
     fi
   done
 }
@@ -110,22 +110,25 @@ list_other_hosts() {
   printf %s "$other_addresses" | sort -u
 }
 
-# is_admitted ADDRESS: succeeds if the address may use the ports at every one of this host's cluster
-# addresses. Exits if awk fails.
+# is_admitted ADDRESS [LINES]: succeeds if LINES, by default ADMITTED, let the address use the ports
+# at every one of this host's cluster addresses. Exits if awk fails.
 is_admitted() {
   local closed_destinations
-  closed_destinations=$(echo "${ADMITTED:?}" | awk -v address="$1" '
+  closed_destinations=$(echo "${2-$ADMITTED}" | awk -v address="$1" -v own="${ADDRESSES:?}" '
     function number(text, octet) {
       split(text, octet, ".")
       return ((octet[1] * 256 + octet[2]) * 256 + octet[3]) * 256 + octet[4]
     }
-    {
+    NF {
       split($1, subnet, "/")
       size = 2 ^ (32 - subnet[2])
       is_ipv4 = address ~ /^[0-9.]+$/
       matches[$2] += is_ipv4 && int(number(address) / size) == int(number(subnet[1]) / size)
     }
-    END { for (destination in matches) if (!matches[destination]) print destination }') || exit
+    END {
+      for (at = split(own, destinations, " "); at > 0; at--)
+        if (!matches[destinations[at]]) print destinations[at]
+    }') || exit
   [ -z "$closed_destinations" ]
 }
 

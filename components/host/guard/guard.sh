@@ -2,8 +2,8 @@
 # Closes the ports of a Docker cluster to the machines outside the cluster. `up` prints one line:
 #   closed         the rules are in place
 #   until-reboot   the rules are in place, but the host has no systemd to restore them
-#   open REASON    the rules might cut traffic. The drift probe notices when the reason is gone
-#   tried REASON   the trial has shown that the rules might cut a member
+#   open ATTEMPT REASON
+#                  the rules might cut traffic, so the ports are as open as they were
 #
 # A claim is the file in which this step records its ports and admitted senders. The claims of all
 # stacks make up one iptables chain (rules.sh). A doubt is a reason why the chain may cut traffic.
@@ -18,6 +18,9 @@
 #   PORTS      the ports to close, such as udp/4789
 #   ADDRESSES  this host's address in the cluster, and in a swarm also its data address
 #   MEMBERS    the declared addresses of the cluster
+#   NODES      the addresses of the declared nodes of a swarm, for the next update to read
+#   LEAVERS    the addresses of the hosts that the program has stopped declaring
+#   ATTEMPT    a number that rises after each result `open`, so that the next update tries again
 #   ADMITTED   a line `SUBNET ADDRESS` for each subnet that may send to one of ADDRESSES
 #   RESTORE    the text of restore.sh (unit.sh)
 . ../library/prelude.sh
@@ -27,6 +30,7 @@
 . ./members.sh
 . ./doubts.sh
 . ./trial.sh
+. ./narrowing.sh
 
 SUBJECT="guard of the cluster's ports"
 CLAIM=$STATE/${NAME-}.claim
@@ -34,10 +38,13 @@ CLAIM=$STATE/${NAME-}.claim
 check() { as_root; }
 
 up() {
+  local additions
   if has_program flock; then lock_claims; fi # A missing flock is a doubt.
   if [ -e "$CLAIM" ]; then existed; fi
+  keep_senders_if_in_doubt # Sets former_lines and narrowing_doubt, and may add to ADMITTED.
   if has_rules iptables; then
-    check_change_is_safe
+    additions=$(list_additions) || exit
+    if [ -n "$additions" ]; then check_change_is_safe; fi
     close_ports
   else
     close_ports_unless_in_doubt
@@ -47,8 +54,7 @@ up() {
 holds() {
   as_root
   case $PULUMI_COMMAND_STDOUT in
-  "tried "*) ;; # Only another trial could tell more, and a probe must not write rules.
-  "open "*) probe_open_ports ;;
+  "open "*) ;; # The next update tries again in any case.
   *) probe_closed_ports ;;
   esac
 }
@@ -89,7 +95,16 @@ has_rules() {
   [ "$current_rules" = "$saved_rules" ]
 }
 
-# The cluster works behind the guard, so a change must neither open the ports nor cut a member.
+# Prints the ports that no claim closes yet, and the members that this stack has not admitted yet.
+list_additions() {
+  local member
+  list_unclaimed_ports || return
+  for member in ${MEMBERS?}; do
+    is_admitted "$member" "$former_lines" || echo "$member"
+  done
+}
+
+# The cluster works behind the guard, so an addition must neither open the ports nor cut a member.
 check_change_is_safe() {
   local new_ports
   check_no_doubts list_host_doubts
@@ -104,11 +119,11 @@ check_change_is_safe() {
 check_no_doubts() {
   local doubts
   doubts=$("$@") || exit
-  [ -z "$doubts" ] || refuse_guard "${doubts%%"$NEWLINE"*}"
+  [ -z "$doubts" ] || refuse_guard "$doubts"
 }
 
-# refuse_guard REASON
-refuse_guard() { refuse "$1. To do without the guard, set guardPorts to false"; }
+# refuse_guard REASONS: refuses with the first line.
+refuse_guard() { refuse "${1%%"$NEWLINE"*}. To do without the guard, set guardPorts to false"; }
 
 # Prints those of PORTS that no claim closes yet.
 list_unclaimed_ports() {
@@ -124,13 +139,18 @@ close_ports() {
   print_wanted_claim >"$STATE/next"
   mv "$STATE/next" "$CLAIM"
   apply_claims || refuse_guard "iptables rejects the rules"
-  if has_systemd; then
-    install_restore_unit
+  if has_systemd; then install_restore_unit; fi
+  if [ -n "$narrowing_doubt" ]; then
+    print_open_result "$narrowing_doubt"
+  elif has_systemd; then
     echo closed
   else
     echo until-reboot
   fi
 }
+
+# print_open_result DOUBTS
+print_open_result() { echo "open ${ATTEMPT:?} ${1%%"$NEWLINE"*}"; }
 
 print_wanted_claim() {
   local port
@@ -143,36 +163,32 @@ print_wanted_claim() {
 
 # For a host without the guard's rules, whose engine may already be in a running cluster.
 close_ports_unless_in_doubt() {
-  local claim trial_doubts=
-  read_guard_doubts # Sets guard_doubts, is_in_cluster and member_addresses.
-  if [ -n "$guard_doubts" ]; then
-    # Leaving a new member open does not get its packets past the guards of the other members.
-    if [ "$is_in_cluster" = no ]; then check_no_doubts list_source_doubts; fi
-    leave_ports_open "open $guard_doubts"
-    return
+  local doubts
+  doubts=$(list_host_doubts) || exit
+  if [ -z "$doubts" ]; then
+    read_cluster # Sets is_in_cluster, member_addresses and cluster_doubt.
+    doubts=$cluster_doubt
   fi
-  if [ "$is_in_cluster" = yes ] && is_gossiping; then
-    claim=$(print_wanted_claim) || exit
-    trial_doubts=$(run_trial "$claim" "$member_addresses") ||
-      refuse_guard "iptables rejects the rules"
+  if [ -z "$doubts" ]; then
+    doubts=$(list_traffic_doubts "${MEMBERS?} $member_addresses") || exit
+    # A host outside the cluster has no traffic to lose, and must not join with open ports.
+    if [ -n "$doubts" ] && [ "$is_in_cluster" = no ]; then refuse_guard "$doubts"; fi
   fi
-  if [ -n "$trial_doubts" ]; then
-    leave_ports_open "tried $trial_doubts"
+  [ -n "$doubts" ] || doubts=$(list_trial_doubts) || exit
+  if [ -n "$doubts" ]; then
+    leave_ports_open "$doubts"
   else
     close_ports
   fi
 }
 
-# Sets guard_doubts to the reasons against the guard, one per line. Also sets the variables of
-# read_cluster (members.sh), but is_in_cluster is `unknown` if the host itself is in doubt.
-read_guard_doubts() {
-  is_in_cluster=unknown
-  guard_doubts=$(list_host_doubts) || exit
-  [ -z "$guard_doubts" ] || return 0
-  read_cluster
-  guard_doubts=$cluster_doubt
-  [ -z "$guard_doubts" ] || return 0
-  guard_doubts=$(list_traffic_doubts "${MEMBERS?} $member_addresses") || exit
+# Prints what a trial of the wanted claim has shown. Needs the variables of read_cluster.
+list_trial_doubts() {
+  local claim
+  [ "$is_in_cluster" = yes ] || return 0
+  is_gossiping || return 0
+  claim=$(print_wanted_claim) || return
+  run_trial "$claim" "$member_addresses" || refuse_guard "iptables rejects the rules"
 }
 
 # list_traffic_doubts MEMBER_ADDRESSES
@@ -182,9 +198,9 @@ list_traffic_doubts() {
   list_source_doubts
 }
 
-# leave_ports_open RESULT: prints the first line of RESULT, and keeps the next boot from bringing
-# back the rules of any claim. The drift probe of another claim's stack misses the unit, and that
-# stack's up checks the host again.
+# leave_ports_open DOUBTS: prints the result, and keeps the next boot from bringing back the rules of
+# any claim. The drift probe of another claim's stack misses the unit, and that stack's up checks
+# the host again.
 leave_ports_open() {
   local other_claims
   rm -f "$CLAIM"
@@ -194,12 +210,7 @@ leave_ports_open() {
   else
     remove_guard
   fi
-  echo "${1%%"$NEWLINE"*}"
-}
-
-probe_open_ports() {
-  read_guard_doubts
-  [ -n "$guard_doubts" ] || lost "the ports can now be closed"
+  print_open_result "$1"
 }
 
 probe_closed_ports() {

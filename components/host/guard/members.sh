@@ -21,11 +21,13 @@
 #   member_addresses  the members that this engine knows of; empty if they cannot be listed, or if
 #                     the engine is in no cluster, or the cluster is in doubt
 #   cluster_doubt     why the cluster may not be the declared cluster; otherwise empty
+#   silence_doubt     why the engine cannot tell its members; otherwise empty
 # shellcheck disable=SC2034 # used by the including script
 read_cluster() {
   is_in_cluster=yes
   member_addresses=
   cluster_doubt=
+  silence_doubt=
   case ${KIND:?} in
   swarm) read_swarm_cluster ;;
   store) read_store_cluster ;;
@@ -71,11 +73,13 @@ read_store_cluster() {
   fi
 }
 
-# set_doubt_unless_claimed DOUBT: sets cluster_doubt, unless this host already has a claim. A
-# cluster that has worked behind the guard must not lose the guard because its engine is stopped.
+# set_doubt_unless_claimed DOUBT: sets silence_doubt. Also sets cluster_doubt, unless this host
+# already has a claim: a cluster that has worked behind the guard must not lose the guard because its
+# engine is stopped.
 # shellcheck disable=SC2034 # used by the including script
 set_doubt_unless_claimed() {
   local claims
+  silence_doubt=$1
   claims=$(print_claims) || exit # The text of all stacks' claims on this host.
   [ -n "$claims" ] || cluster_doubt=$1
 }

@@ -4,7 +4,7 @@ import { forTerminal } from "../util/controlCharacters.ts";
 import { run } from "../util/run.ts";
 import { nameIn, typeIn, typesIn } from "../util/urn.ts";
 import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
-import { connection, hasMetWrite, perRun, refusal } from "./sdk.ts";
+import { connection, hasMetWrite, isStartedByCli, perRun, refusal } from "./sdk.ts";
 
 // Pulumi only warns of a creation that an interrupted run has left pending. If the program no
 // longer declares the resource, the update succeeds, and the object stays on its host for ever.
@@ -27,7 +27,7 @@ export const keyOf = (type: string, name: string): string => `${type}::${name}`;
 export const watchDeclarations = perRun((): pulumi.ResourceTransformation => {
   const declared = new Set<string>();
   // An inline program or a provider outlives the run, and may not share the CLI's backend.
-  if (connection() && process.env.PULUMI_NODEJS_MONITOR) void refuseAbandonedCreations(declared);
+  if (connection() && isStartedByCli()) void refuseAbandonedCreations(declared);
   return ({ type, name }) => {
     declared.add(keyOf(type, name));
     return undefined;

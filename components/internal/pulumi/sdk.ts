@@ -247,12 +247,14 @@ const sdkRequire = createRequire(createRequire(import.meta.url).resolve("@pulumi
 export const hasUpdateEnded = (): boolean =>
   sdkRequire("./runtime/state.js").getStore().terminated === true;
 
+/** False for an inline program and a provider, whose process outlives the run. */
+export const isStartedByCli = (): boolean => process.env.PULUMI_NODEJS_MONITOR !== undefined;
+
 /** Every exported component calls this function before an asynchronous check can throw. */
 export function prepareSdk(): void {
   void disableDebuggerOfNode20();
   // Only a program that the CLI has started is sure to have the SDK's listener for rejections.
-  const isFromCli = process.env.PULUMI_NODEJS_MONITOR !== undefined;
-  if (isFromCli && !process.listeners("unhandledRejection").includes(skipTraceOfLateCall))
+  if (isStartedByCli() && !process.listeners("unhandledRejection").includes(skipTraceOfLateCall))
     process.prependListener("unhandledRejection", skipTraceOfLateCall);
 }
 

@@ -17,6 +17,12 @@ export const number = (variable: string): Field<number> => ({
   read: Number,
 });
 
+export const flag = (variable: string): Field<boolean> => ({
+  variable,
+  write: String,
+  read: (word) => word === "true",
+});
+
 export const json = <Value>(variable: string): Field<Value> => ({
   variable,
   write: JSON.stringify,

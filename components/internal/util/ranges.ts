@@ -9,7 +9,7 @@ export const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"] as cons
 const SHARED = ["100.64.0.0/10", "198.18.0.0/15"] as const;
 
 /** The ranges of private networks and VPNs. */
-export const NOT_PUBLIC: readonly string[] = [...PRIVATE, ...SHARED];
+const NOT_PUBLIC: readonly string[] = [...PRIVATE, ...SHARED];
 
 export const LOOPBACK = "127.0.0.0/8";
 

@@ -1,23 +1,14 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { lastRunOf, type Variables, variablesUnchanged } from "../../host/access/lastRun.ts";
-import { type Host, isGone } from "../../host/machines/host.ts";
 import { awaitDependencies, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { NodeNetworksRecord } from "../../internal/state/records/swarm.ts";
-import { declaredNodes } from "../cluster/declaredNodes.ts";
+import { type DeclaredOverlay, hostsOf } from "./hosts.ts";
 import {
-  type AskedHost,
   networksToRecord,
   overlapIn,
   refuseIncompleteSurvey,
   surveyNetworks,
 } from "./nodeNetworks.ts";
-
-interface DeclaredOverlay {
-  readonly networkName: pulumi.Input<string>;
-  readonly manager: Host;
-  readonly clusterId: pulumi.Input<string>;
-  readonly users?: readonly { readonly host: Host }[];
-}
 
 /**
  * Throws if an overlay gets a `subnet` that overlaps a network of a node. Returns the networks that
@@ -53,20 +44,4 @@ export async function checkSubnet(
   }
   refuseIncompleteSurvey(survey, subject);
   return subnet ? [] : networksToRecord(survey);
-}
-
-/** A service's task may run on any node, so the hosts include the nodes that are not in `users`. */
-function hostsOf({ manager, clusterId, users = [] }: DeclaredOverlay): AskedHost[] {
-  const nameOf = (host: Host, argument: string): string =>
-    declaredNodes().get(host)?.nodeName ?? ((host.kind === "ssh" && host.name) || argument);
-  const nodes = declaredNodes().ofSwarm(manager, clusterId);
-  const hosts: AskedHost[] = [
-    { name: nameOf(manager, "the manager"), host: manager, isManager: true },
-    ...nodes.map(({ nodeName, host }) => ({ name: nodeName, host })),
-    ...users.map(({ host }, index) => ({ name: nameOf(host, `users[${index}]`), host })),
-  ];
-  const machines = hosts.map(({ host }) => (host.kind === "ssh" ? host.connection : host.kind));
-  return hosts.filter(
-    ({ host }, index) => !isGone(host) && machines.indexOf(machines[index] ?? "local") === index,
-  );
 }

@@ -12,5 +12,5 @@ require_encryption() {
   if [ "${ENCRYPTED:?}" = false ]; then return 0; fi
   esp_state=$(print_module_state esp4) || exit
   [ "$esp_state" != missing ] ||
-    refuse "the kernel of $(hostname) has no ESP (esp4), or modprobe.d disables that module. An encrypted network needs ESP: provide the module, or remove the option encrypted"
+    refuse "the kernel of $(hostname) has no ESP (esp4), or modprobe.d disables that module. An encrypted network needs ESP: provide the module, or set no option encrypted and, at public addresses, set dockernet:acceptClearTraffic to true"
 }

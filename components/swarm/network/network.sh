@@ -6,6 +6,7 @@
 #   SUBNET      the network's subnet; may be empty
 #   ATTACHABLE  true or false
 #   ENCRYPTED   true or false
+#   ENCRYPTED_BY_DEFAULT  true if a public address has chosen ENCRYPTED, for the next update to read
 #   INTERNAL    true or empty
 #   MTU         the MTU between the hosts; may be empty (see mtu.sh)
 #   OTHER_MTUS  the MTUs of the other hosts; may be empty
@@ -13,6 +14,7 @@
 #   CLUSTER     the id of the swarm
 #   NODE_NETWORKS  the networks that an overlay without SUBNET avoids (see nodeNetworks.sh)
 . ../../host/library/prelude.sh
+. ../../host/library/text.sh
 . ../../overlay/network/named.sh
 . ./encryption.sh
 . ./nodeNetworks.sh
@@ -27,7 +29,9 @@ check() {
   require_encryption # An encrypted network needs the kernel module esp4.
   check_swarm_managers_answer
   network_id=$(print_network_id) || exit # Empty if the engine says "not found".
-  if [ -n "$network_id" ]; then check_network_is_ours; fi
+  [ -n "$network_id" ] || return 0
+  check_network_is_ours
+  if [ "$ENCRYPTED" = true ]; then check_network_is_encrypted; fi
 }
 
 up() {
@@ -67,6 +71,14 @@ down() {
 }
 
 check_network_is_ours() { is_our_network || refuse_foreign_object network "$NAME"; }
+
+# A state that has lost this step finds the network of an earlier update.
+check_network_is_encrypted() {
+  local options
+  options=$(inspect_network '{{json .Options}}') || exit
+  contains "$options" '"encrypted":' ||
+    refuse "the network exists without encryption; remove the network, or set dockernet:acceptClearTraffic to true and no option encrypted"
+}
 
 # Succeeds if the network exists, is a swarm's overlay network, and has exactly LABELS. Exits if the
 # engine cannot tell.

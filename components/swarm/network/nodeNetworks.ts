@@ -25,6 +25,8 @@ export interface NodeNetwork {
 
 export interface NetworkSurvey {
   readonly networks: readonly NodeNetwork[];
+  /** The addresses of the swarm's nodes, each as `ADDRESS/32`. */
+  readonly nodes: readonly string[];
   /** The swarm's networks, each as `NAME SUBNET`. */
   readonly overlays: readonly string[];
   readonly hasSwarm: boolean;
@@ -57,6 +59,7 @@ export function parseSurvey(
   );
   return {
     networks: [...ofHosts, ...ofSwarm],
+    nodes: ofSwarm.map(({ cidr }) => cidr),
     overlays: answered.flatMap(({ facts }) => facts.all("overlay")),
     hasSwarm: answered.some(({ facts }) => (facts.get("swarm") ?? "inactive") !== "inactive"),
     failures: answers.flatMap(({ name, printed }) =>

@@ -6,10 +6,12 @@ import {
   type SwarmClusterArgs,
   SwarmNetwork,
 } from "../../../components/index.ts";
+import { networkOf } from "../../../components/internal/util/cidr.ts";
 import { ownLabHost } from "../../../stacks/environment/labHosts.ts";
 import { ownHost } from "../../../stacks/settings/hosts.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
 import { eventually, naming } from "../../support/assertions.ts";
+import { released } from "../../support/container/rig.ts";
 import { bareHostsOfSuite, STRANGER } from "../../support/hosts/bareHosts.ts";
 import { PINGS, pingsFromStranger, portsOpenToStranger } from "../../support/hosts/stranger.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
@@ -32,16 +34,25 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
   const privateAddress = (name: string) => settingsOf(name).address;
   const sshHost = (name: string) =>
     ownLabHost(ownHost({ ...settingsOf(name), slowness: 3, gone: false })).ssh;
-  const swarm = (args: Partial<SwarmClusterArgs> = {}, roles = ["manager", "worker"]) => ({
+  /** `roles` has the nodes in their order. */
+  const swarm = (
+    args: Partial<SwarmClusterArgs> = {},
+    roles: Record<string, "manager" | "worker"> = { h1: "manager", h2: "worker" },
+    components = { DockerEngine, SwarmCluster },
+  ) => ({
     program: async () => {
-      const engines = ALL.map((name) => new DockerEngine(name, { host: sshHost(name) }));
-      const nodes = ALL.slice(0, roles.length).map((nodeName, index) => ({
+      const dependsOn = ALL.map(
+        (name) => new components.DockerEngine(name, { host: sshHost(name) }),
+      );
+      const nodes = Object.entries(roles).map(([nodeName, role]) => ({
         nodeName,
         host: sshHost(nodeName),
         address: addressOf(nodeName),
-        role: roles[index] as "manager" | "worker",
+        role,
       }));
-      if (nodes.length > 0) new SwarmCluster("swarm", { nodes, ...args }, { dependsOn: engines });
+      if (nodes.length === 0) return {};
+      const { size } = new components.SwarmCluster("swarm", { nodes, ...args }, { dependsOn });
+      return { size };
     },
   });
   const off = swarm({ guardPorts: false });
@@ -54,6 +65,11 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
     ports: await portsOpenToStranger(hosts(), "h1", [22, 2377, 7946]),
   });
   const isClosed = async () => assert.deepEqual(await stranger(), { pings: 0, ports: [22] });
+  const pingsFromNeighbour = () =>
+    pingsFromStranger(hosts(), TARGET, {
+      send: (script) => on("h3", script),
+      address: privateAddress("h2"),
+    });
   const runContainer = (name: string) =>
     on(
       name,
@@ -71,7 +87,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
   async function removeSwarm() {
     for (const name of ALL) await on(name, "docker ps -aq | xargs -r docker rm --force");
     await eventually(() => on("h1", "docker network rm demo"));
-    await up(swarm({}, []));
+    await up(swarm({}, {}));
   }
 
   async function joinByHand() {
@@ -103,35 +119,61 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
       assert.deepEqual(await stranger(), { pings: PINGS, ports: [22, 2377, 7946] });
     });
 
-    it("leaves a host open whose member arrives on another interface, until the printed retry", async () => {
+    it("fails at the end for a member that arrives on another interface, until its route is right", async () => {
       const route = `${privateAddress("h1")} via ${hosts().sshAddress("h1")} src ${privateAddress("h2")}`;
       await on("h2", `ip route add ${route}`);
-      const printed = await up();
+      await assert.rejects(up(), naming("guard-of-h1", "guard-of-h2", privateAddress("h2")));
       assert.deepEqual(await guarded(), [false, false]);
-      await unchanged({ stack }, swarm());
       await on("h2", `ip route delete ${route}`);
-      const urn = /--replace '(.*?)'/.exec(printed)?.[1] ?? assert.fail(printed);
-      await stack.up({ ...swarm(), replace: [urn] });
+      await up();
       assert.deepEqual(await guarded(), [true, true]);
     });
 
-    it("leaves a host open while other software uses 4789", async () => {
+    it("starts a stopped engine, and fails at the end, while other software uses 4789", async () => {
       await up(off);
       await on("h2", "ip link add theirs type vxlan id 7 dstport 4789");
-      assert.match(await up(), /warning: .*theirs/);
+      await assert.rejects(up(), naming("theirs"));
       assert.deepEqual(await guarded(), [true, false]);
+      await on("h3", "systemctl stop docker.socket docker");
+      naming("theirs")({ message: (await stack.preview(swarm())).stdout });
+      await assert.rejects(up(), naming("theirs"));
+      await on("h3", "systemctl is-active docker");
       await on("h2", "ip link delete theirs");
       assert.doesNotMatch(await up(), /theirs/);
       await isClosed();
       await unchanged({ stack }, swarm());
     });
 
-    it("admits a node that a person joins, and keeps that node when the roles are set again", async () => {
+    it("narrows the guard of 1.5.0 to the members, but never cuts a node that a person has joined", async () => {
+      await up(off);
+      await up(swarm({}, undefined, (await released("883979ca")) as never));
+      assert.equal(await pingsFromNeighbour(), PINGS);
       await joinByHand();
-      await up(swarm({ readyTimeoutSec: 90 }));
+      const cutsNode = naming(privateAddress("h3"), "peers");
+      await assert.rejects(stack.preview(swarm()), cutsNode);
+      await assert.rejects(up(), cutsNode);
+      for (const name of ["h1", "h2"]) assert.match(await rules(name), /-s 10\.0\.0\.0\/8 /);
+
+      const inRange = swarm({ peers: [networkOf(`${privateAddress("h3")}/24`)] });
+      await up(inRange);
+      for (const name of ["h1", "h2"]) assert.doesNotMatch(await rules(name), /-s 10\.0\.0\.0\/8 /);
+      await reaches("h3", "h2");
+      await unchanged({ stack }, inRange);
+    });
+
+    it("keeps that node when the roles are set again, and refuses to drop the node from peers", async () => {
+      await up(swarm({ peers: [privateAddress("h3")], readyTimeoutSec: 90 }));
       assert.equal(await on("h1", "docker node inspect --format {{.Status.State}} h3"), "ready");
+      await assert.rejects(stack.preview(swarm()), naming(privateAddress("h3"), "peers"));
       await leaveByHand();
       await up();
+      await unchanged({ stack }, swarm());
+    });
+
+    it("drops the VXLAN of a machine in the private network that is in no swarm", async () => {
+      await on("h3", "systemctl restart docker"); // A former node keeps its VXLAN socket.
+      assert.equal(await pingsFromNeighbour(), 0);
+      await isClosed();
     });
 
     it("is the cause that explain names for a stranger and a container, but not for a member", async () => {
@@ -244,6 +286,37 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
     }
   });
 
+  describe("with a leading manager that one update exchanges for another host", () => {
+    const nodes = (name: string) =>
+      on(name, "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
+    before(async () => {
+      addressOf = privateAddress;
+      await up(swarm({}, { h1: "manager", h2: "manager" }));
+    });
+    after(() => up(swarm({}, {})));
+
+    async function exchange(leaver: string, roles: Record<string, "manager">, expected: string) {
+      const swarmId = () => on("h2", "docker info --format {{.Swarm.Cluster.ID}}");
+      const before = await swarmId();
+      assert.ok((await nodes("h2")).includes(`${leaver} Ready Leader`));
+      await up(swarm({}, roles));
+      assert.deepEqual([await nodes("h2"), await swarmId()], [expected, before]);
+      assert.ok(!(await rules("h2")).includes(`${privateAddress(leaver)}/32`));
+      await unchanged({ stack }, swarm({}, roles));
+    }
+
+    it("lets a new first manager join through the manager that stays", () =>
+      exchange("h1", { h3: "manager", h2: "manager" }, "h2 Ready Leader\nh3 Ready Reachable"));
+
+    it("promotes a new further manager", async () => {
+      await up(swarm({}, { h3: "manager", h2: "worker" }));
+      const roles = { h2: "manager", h1: "manager" } as const;
+      await up(swarm({}, { h3: "manager", h2: "manager" }));
+      await up(swarm({}, { h2: "manager", h3: "manager" }));
+      await exchange("h3", roles, "h1 Ready Reachable\nh2 Ready Leader");
+    });
+  });
+
   describe("with networks in the default pool that only the worker has", () => {
     const NETWORKS = ["10.0.0.13/24", "10.0.1.13/24"];
     const onWorker = (verb: string) =>
@@ -265,10 +338,10 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
       return (await on("h1", `docker network inspect -f ${format} ${names}`)).split("\n").sort();
     };
 
-    before(() => up(swarm({}, [])));
+    before(() => up(swarm({}, {})));
     afterEach(async () => {
       await onWorker("delete");
-      await up(swarm({}, []));
+      await up(swarm({}, {}));
     });
 
     it("refuses overlapping pools, and gives two stacks without pools one swarm on a free pool", async () => {
@@ -324,14 +397,14 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
       addressOf = hosts().sshAddress;
     });
 
-    it("admits only the members, and warns", async () => {
-      naming("warning", "public", "encrypt")({ message: await up() });
+    it("admits only the members", async () => {
+      await up();
       await addOverlay();
       await isClosed();
     });
 
     it("admits a third host while the host is a member", async () => {
-      await up(swarm({}, ["manager", "worker", "manager"]));
+      await up(swarm({}, { h1: "manager", h2: "worker", h3: "manager" }));
       await runContainer("h3");
       await reaches("h3", "h2");
       await on("h3", "docker rm --force on-h3");
@@ -346,7 +419,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
     it("leaves the hosts open for a node that a person has joined, until peers lists the node", async () => {
       await up(off);
       await joinByHand();
-      naming(addressOf("h3"), "peers")({ message: await up() });
+      await assert.rejects(up(), naming(addressOf("h3"), "peers"));
       assert.deepEqual(await guarded(), [false, false]);
       await up(swarm({ peers: [addressOf("h3")] }));
       await isClosed();

@@ -16,6 +16,7 @@ import {
   makeShopOwner,
   privateAddressAnswers,
   type ShopOwner,
+  suggestedSetting,
   tarballOf,
 } from "../../support/hosts/templateProject.ts";
 
@@ -71,12 +72,15 @@ describe("a project from the template of 1.2.0, on hosts with a public and a pri
   });
   after(() => owner?.remove());
 
-  it("gets the port guard without a restart or a lost request", async () => {
+  it("must accept its clear overlays, and gets the port guard without a restart or a lost request", async () => {
     assert.equal(await pingsFromStranger(hosts(), DATABASE), PINGS);
     copyFileSync(await tarballOf(), join(owner.home, "next.tgz"));
     await owner.runs("npm install ../next.tgz");
     const before = await processes();
     const endRequests = startRequests(url());
+    const refused = await refusal();
+    naming(hosts().sshAddress("h1"), "encrypted")({ message: refused });
+    await owner.runs(suggestedSetting(refused));
     const printed = await owner.runs("pulumi up --yes");
     const { sent, failed } = await endRequests();
     console.log(`      ${failed} of ${sent} requests failed`);

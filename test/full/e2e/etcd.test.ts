@@ -124,6 +124,7 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
           endpoint,
           clusterToken: token,
           address,
+          peers: [...addresses],
           listen: index === 0 ? listen : undefined,
         };
         return {

@@ -13,13 +13,24 @@ interface Target {
   readonly network: string;
 }
 
+interface Sender {
+  /** Runs a script in the sender's network namespace. */
+  readonly send: (script: string) => Promise<string>;
+  /** The address of the target's host, to which the packets go. */
+  readonly address: string;
+}
+
 /**
- * Sends pings as VXLAN from a machine outside the cluster to a host's public address, and returns
- * how many pings arrive in a container of that host.
+ * Sends pings as VXLAN from a machine outside the cluster to a host, and returns how many pings
+ * arrive in a container of that host. By default, a stranger sends to the host's public address.
  */
 export async function pingsFromStranger(
   hosts: Hosts,
   { host, container, network }: Target,
+  { send, address }: Sender = {
+    send: (script) => asStranger(hosts, script),
+    address: hosts.sshAddress(host),
+  },
 ): Promise<number> {
   const [{ State, NetworkSettings }] = JSON.parse(
     await hosts.on(host, `docker container inspect ${container}`),
@@ -37,9 +48,8 @@ export async function pingsFromStranger(
   };
 
   const before = await received();
-  await asStranger(
-    hosts,
-    `ip link add tunnel up type vxlan id ${vni} remote ${hosts.sshAddress(host)} dstport 4789
+  await send(
+    `ip link add tunnel up type vxlan id ${vni} remote ${address} dstport 4789
     ip address add ${IPAddress.replace(/\d+$/, "200")}/24 dev tunnel
     ip neighbour add ${IPAddress} lladdr ${MacAddress} dev tunnel
     ping -q -c ${PINGS} -i 0.2 -W 1 ${IPAddress} || [ $? = 1 ]

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { quote } from "../../../components/internal/util/quote.ts";
@@ -89,3 +90,7 @@ export async function createShop(
     npm install ../dockernet.tgz ${PEERS.join(" ")}
     printf '%s\\n' NGINX_IMAGE=${nginx} DEBIAN_IMAGE=${debian} POSTGRES_IMAGE=${postgres} >.env`);
 }
+
+/** Returns the command with which a refusal offers to accept clear traffic. */
+export const suggestedSetting = (refusal: string): string =>
+  /pulumi config set .*acceptClearTraffic.*/.exec(refusal)?.[0] ?? assert.fail(refusal);

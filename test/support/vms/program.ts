@@ -170,7 +170,8 @@ function declareOverlay(vms: Vm[], etcd: dockernet.EtcdCluster) {
   const engines = vms.map(({ name, address, host }) => {
     const dependsOn = new dockernet.DockerEngine(name, { host, clusterStore: true });
     const endpoint = clientUrls.apply((urls) => urls[name] ?? "");
-    const args = { host, address, endpoint, ...credentials };
+    const peers = vms.map((vm) => vm.address);
+    const args = { host, address, peers, endpoint, ...credentials };
     return {
       host,
       address,

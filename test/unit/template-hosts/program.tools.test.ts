@@ -82,18 +82,29 @@ describe("a project from template-hosts", () => {
     );
     assert.equal(nodes[0]?.POOLS, "10.61.0.0/16");
     assert.ok(seen.some(({ inputs }) => inputs.name === "example-com-production-db-1"));
-    assert.doesNotMatch(messages, /dbPassword|publishAddress/);
+    assert.doesNotMatch(messages, /dbPassword|127\.0\.0\.1/);
   });
 
   it("names a password in plain text and a port on the loopback, once each", async () => {
-    const program = String(TEMPLATE["index.ts"]).replace(/publishAddress.*/, "");
+    const compose = String(TEMPLATE["compose.yaml"]).replace("0.0.0.0:", "");
     const { messages } = await runProject({
-      files: { ...TEMPLATE, "index.ts": program },
+      files: { ...TEMPLATE, "compose.yaml": compose },
       isEncrypted: false,
     });
-    assert.deepEqual(messages.match(/--secret \S+|publishAddress|a-password/g), [
+    assert.deepEqual(messages.match(/--secret \S+|0\.0\.0\.0|a-password/g), [
       "--secret shop:dbPassword",
-      "publishAddress",
+      "0.0.0.0",
+    ]);
+  });
+
+  it("publishes the proxy's port on all addresses, and an added port only on the loopback", async () => {
+    const cache = 'services:\n  cache: {image: redis, ports: ["6379:6379"]}';
+    const compose = String(TEMPLATE["compose.yaml"]).replace("services:", cache);
+    const { seen } = await runProject({ files: { ...TEMPLATE, "compose.yaml": compose } });
+    const ports = seen.flatMap(({ inputs }) => inputs.ports ?? []);
+    assert.deepEqual(ports.map(({ ip, external }) => `${ip}:${external}`).sort(), [
+      "0.0.0.0:80",
+      "127.0.0.1:6379",
     ]);
   });
 

@@ -7,9 +7,9 @@ import { connection, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
 import { digest } from "../../../internal/util/digest.ts";
 import { lastErrorIn } from "../../../reachability/connect.ts";
 import { lastProbeOf } from "../../../reachability/probeStep.ts";
+import type { SwarmNetwork } from "../../../swarm/SwarmNetwork.ts";
 import { sshHostNamed } from "../../connect/names.ts";
 import type { PlannedNetwork } from "../../plan/types.ts";
-import { isEncrypted } from "../../read/networkValues.ts";
 import { fixFor } from "../obstacles.ts";
 import type { PathTests } from "../pathTests.ts";
 import {
@@ -30,7 +30,7 @@ export async function proveOverlay(
   surroundings: Surroundings,
   paths: PathTests,
   network: PlannedNetwork,
-  id: pulumi.Output<string>,
+  { networkId: id, isEncrypted }: SwarmNetwork,
 ): Promise<void> {
   if (!connection()) return;
   const { context } = surroundings;
@@ -75,7 +75,8 @@ export async function proveOverlay(
   const printed = await runProbeStep(component, step, { engines, subject, lines, last });
   if (printed === undefined) return;
   const results = pairResultsIn(printed, hosts);
-  const failures = await Promise.all(results.map((result) => failureOf(paths, network, result)));
+  const usesEsp = (await valueIfKnown(isEncrypted)) === true;
+  const failures = await Promise.all(results.map((result) => failureOf(paths, usesEsp, result)));
   if (failures.some(Boolean)) return fail(failures.filter(Boolean).join("\n"));
   const doubt = doubtAbout(network.name, results, printed);
   if (doubt !== undefined) await logWarning(doubt, component);
@@ -112,11 +113,11 @@ async function isInUse(engine: Engine, id: string): Promise<boolean> {
 
 async function failureOf(
   paths: PathTests,
-  { declared }: PlannedNetwork,
+  isEncrypted: boolean,
   { pair, fate }: PairResult,
 ): Promise<string | undefined> {
   if (fate !== "lost" && fate !== "large lost") return undefined;
-  const occasion = fate === "lost" && isEncrypted(declared) ? "lost encrypted" : fate;
+  const occasion = fate === "lost" && isEncrypted ? "lost encrypted" : fate;
   const cause =
     (await paths.causeBetween([pair], occasion)) ??
     "Cause: unknown; no port between the hosts was found to be closed\n" +

@@ -1,4 +1,4 @@
-import { added, type Field, list, number, optional, text } from "../fields.ts";
+import { added, type Field, flag, list, number, optional, text } from "../fields.ts";
 import { defineRecord, type ValuesOf } from "../record.ts";
 import { type StoredResource, stepNameOf } from "../resource.ts";
 import { scriptRunOf } from "../scriptRun.ts";
@@ -41,11 +41,28 @@ export const NodeNetworksRecord = defineRecord({
   fields: { nodeNetworks: list("NODE_NETWORKS", " ") },
 });
 
+/** network.sh describes the variables. */
+export const SwarmNetworkRecord = defineRecord({
+  component: "SwarmNetwork",
+  fields: {
+    isEncrypted: added(flag("ENCRYPTED"), false),
+    isEncryptedByDefault: added(flag("ENCRYPTED_BY_DEFAULT"), false),
+  },
+});
+export type SwarmNetworkRecord = ValuesOf<typeof SwarmNetworkRecord>;
+
 /** rejoin.sh describes the variables. */
 export const SwarmRejoinRecord = defineRecord({
   component,
   step: /-rejoin-of-.+-\d+$/,
   fields: { ...ADDRESSES, join: JOIN, token: text("TOKEN") },
+});
+
+/** handover.sh describes the variable. */
+export const SwarmHandoverRecord = defineRecord({
+  component,
+  step: /-handover-to-.+-\d+$/,
+  fields: { stayingIds: list("NODES", "\n") },
 });
 
 export interface ListedNode {

@@ -213,6 +213,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
       endpoint: "http://192.168.174.141:2379",
       clusterToken: "etcd-cluster-1",
       address: "192.168.174.141",
+      peers: ["192.168.174.142"],
       ...args,
     });
 

@@ -47,6 +47,7 @@ const INPUTS: Readonly<Record<string, object>> = {
     endpoint: "http://10.0.0.11:2379",
     clusterToken: "t",
     address: "10.0.0.11",
+    peers: ["10.0.0.12"],
   },
   ComposeProject: {
     files: [writeProject({ services: { web: { image: "example/web" } } })],

@@ -16,19 +16,23 @@ describe("the port guard's script", () => {
   const call = (code: string, variables = {}) => sh(`${assignments(variables)}\n${GUARD}\n${code}`);
 
   for (const [own, sender, isAdmitted] of [
-    [[PRIVATE], "172.31.255.254", true],
-    [[PRIVATE], "100.64.0.1", true],
-    [[PRIVATE], "172.32.0.1", false],
+    [[PRIVATE], "10.0.0.12", false],
+    [[PRIVATE], "10.0.1.255", true],
+    [[PRIVATE], "10.0.2.0", false],
+    [[PRIVATE], "100.64.0.1", false],
     [[PRIVATE], MEMBER, true],
     [[PRIVATE], "fd00::1", false],
     [[PUBLIC], MEMBER, true],
     [[PUBLIC], "198.51.100.13", false],
-    [[PUBLIC], "10.0.0.12", false],
-    [[PRIVATE, PUBLIC], "10.0.0.12", false],
+    [[PRIVATE, PUBLIC], "10.0.1.12", true],
   ] as const) {
     it(`${isAdmitted ? "admits" : "does not admit"} ${sender} at ${own.join(" and ")}`, () => {
-      const ADMITTED = admittedLines(own, [...own, MEMBER]).join("\n");
-      assert.equal(call(`is_admitted ${sender}`, { ADMITTED }).status, isAdmitted ? 0 : 1);
+      const ADMITTED = admittedLines(own, [...own, MEMBER, "10.0.1.0/24"]).join("\n");
+      const ADDRESSES = own.join(" ");
+      assert.equal(
+        call(`is_admitted ${sender}`, { ADMITTED, ADDRESSES }).status,
+        isAdmitted ? 0 : 1,
+      );
     });
   }
 
@@ -76,16 +80,66 @@ describe("the port guard's script", () => {
       program("ip", "printf '%s dstport %s ttl\\n' '6: calico:' 4789 '7: flannel.1:' 8472");
       const update = (port: number) =>
         beside(`has_rules() { :; }; list_host_doubts() { :; }; lock_claims() { :; }; existed() { :; }
-          close_ports() { echo closed; }; ADDRESSES=${PRIVATE} MEMBERS= PORTS=udp/${port}; up`);
+          close_ports() { echo closed; }; OWNER=a ADMITTED=none ADDRESSES=${PRIVATE} MEMBERS= PORTS=udp/${port}; up`);
       assert.deepEqual([update(4789).stdout, update(4790).stdout], ["closed\n", "closed\n"]);
       assert.deepEqual([update(8472).status, /flannel/.test(update(8472).stderr)], [1, true]);
     });
 
     it("keeps that claim, but lets no boot restore a guard that up has left open", () => {
       program("systemctl", "");
-      const { stdout } = beside(`leave_ports_open "open why"; ls ${folder} | grep -E 'claim|unit'`);
-      assert.equal(stdout, "open why\nother.claim\n");
+      const { stdout } = beside(
+        `ATTEMPT=3; leave_ports_open why; ls ${folder} | grep -E 'claim|unit'`,
+      );
+      assert.equal(stdout, "open 3 why\nother.claim\n");
     });
+  });
+
+  describe("with a claim that admits all of 10.0.0.0/8", () => {
+    const NEIGHBOUR = "10.0.0.13";
+    /** Returns the first word that `up` prints, and the senders of the new claim. */
+    function narrow(cluster: string, variables: Record<string, string> = {}) {
+      const { folder, sh } = fakePrograms();
+      const given = {
+        NAME: "next",
+        OWNER: "shop/prod",
+        ATTEMPT: "0",
+        PORTS: "udp/4789",
+        ADDRESSES: PRIVATE,
+        MEMBERS: PRIVATE,
+        ADMITTED: admittedLines([PRIVATE], [PRIVATE]).join("\n"),
+        ...variables,
+      };
+      const { stdout, stderr } = sh(`${assignments(given)}\n${GUARD}
+        STATE=${folder} CLAIM=${folder}/next.claim
+        printf '%s\\n' '# Owner: shop/prod' 'port udp 4789' 'admit 10.0.0.0/8 ${PRIVATE}' >$STATE/last.claim
+        for name in lock_claims has_rules apply_claims has_systemd install_restore_unit \\
+          list_host_doubts list_own_devices print_route_field list_trial_doubts; do
+          eval "$name() { :; }"
+        done
+        has_address() { [ "$1" = ${PRIVATE} ]; }
+        read_cluster() { is_in_cluster=yes member_addresses= cluster_doubt= silence_doubt=; ${cluster}; }
+        up | cut -d ' ' -f 1; sed -n 's/^admit \\([^ ]*\\).*/\\1/p' $CLAIM`);
+      assert.equal(stderr, "");
+      return stdout.trim().split("\n");
+    }
+    const NARROW = ["closed", `${PRIVATE}/32`];
+    const WIDE = ["open", `${PRIVATE}/32`, "10.0.0.0/8"];
+    const withNeighbour = `member_addresses=${NEIGHBOUR}`;
+
+    it("narrows the claim if all live members are declared", () =>
+      assert.deepEqual(narrow(`member_addresses=${PRIVATE}`), NARROW));
+
+    it("keeps the range for an undeclared member, a silent engine and a failed trial", () => {
+      assert.deepEqual(narrow(withNeighbour), WIDE);
+      assert.deepEqual(narrow("silence_doubt=stopped"), WIDE);
+      assert.deepEqual(narrow("list_trial_doubts() { echo cut; }"), WIDE);
+    });
+
+    it("narrows the claim if the undeclared member leaves in this update", () =>
+      assert.deepEqual(narrow(withNeighbour, { LEAVERS: NEIGHBOUR }), NARROW));
+
+    it("ignores the claim of another stack", () =>
+      assert.deepEqual(narrow(withNeighbour, { OWNER: "shop/dev", MEMBERS: "" }), NARROW));
   });
 
   for (const [what, answer, doubts] of [
@@ -158,18 +212,18 @@ describe("the port guard's step", () => {
       "tcp/2377 tcp/7946 udp/7946 udp/4790",
     ],
     ["a swarm without guardPorts", () => new SwarmCluster("swarm", { nodes, guardPorts: false })],
-    ["a cluster store", () => new ClusterStoreEngine("e", store), OF_STORE],
+    [
+      "a cluster store",
+      () => new ClusterStoreEngine("e", { ...store, peers: ["10.0.0.0/24"] }),
+      OF_STORE,
+    ],
     [
       "a cluster store without guardPorts",
       () => new ClusterStoreEngine("e", { ...store, guardPorts: false }),
     ],
     [
-      "a public cluster store without peers",
-      () => new ClusterStoreEngine("e", { ...store, address: PUBLIC }),
-    ],
-    [
-      "a public cluster store with peers",
-      () => new ClusterStoreEngine("e", { ...store, address: PUBLIC, peers: [MEMBER] }),
+      "a lone public cluster store",
+      () => new ClusterStoreEngine("e", { ...store, address: PUBLIC, peers: [] }),
       OF_STORE,
     ],
   ] as const) {

@@ -18,7 +18,15 @@ import {
 import { hasValue } from "../../../../../components/internal/state/scriptRun.ts";
 import { storedStep } from "../../../../support/stacks/storedSteps.ts";
 
-const CLAIM = { claimName: "a", owner: "p/s", addresses: ["10.0.0.1"], admitted: ["x y", "z y"] };
+const CLAIM = {
+  claimName: "a",
+  owner: "p/s",
+  addresses: ["10.0.0.1"],
+  admitted: ["x y", "z y"],
+  nodes: ["10.0.0.1"],
+  leavers: [],
+  attempt: 2,
+};
 
 describe("a step's record", () => {
   it("reads back any text that it has written, even one that looks like an assignment", () => {
@@ -27,7 +35,7 @@ describe("a step's record", () => {
     const readsBack = fc.property(anyText, anyText, (claimName, owner) => {
       const claim = { ...CLAIM, claimName, owner };
       const step = storedStep("PortGuard", "guard", GuardRecord.format(claim));
-      assert.deepEqual(GuardRecord.read(step), claim);
+      assert.deepEqual(GuardRecord.read(step), { ...claim, doubt: undefined });
     });
     fc.assert(readsBack, { seed: 1 });
   });
