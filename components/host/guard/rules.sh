@@ -6,11 +6,12 @@
 #
 # The chain never accepts a packet, so the host's own firewall still judges the admitted packets.
 # restore.sh runs these functions without `set -e`, so each function checks its commands itself.
-. ../library/text.sh
+. ../library/chains.sh
 
 STATE=/var/lib/dockernet-guard
 # The removal of an engine deletes the chains whose names begin with DOCKER, so use lower case.
 CHAIN=dockernet-guard
+PARENT_CHAIN=INPUT
 FIREWALL_PROGRAMS=iptables
 if [ -e /proc/net/if_inet6 ]; then FIREWALL_PROGRAMS="iptables ip6tables"; fi
 
@@ -69,41 +70,4 @@ print_admitting_rules() {
   distinct_lines=$(echo "$2" | sort -u) || return
   echo "$distinct_lines" |
     awk -v options="$options" '$1 == "admit" { print "-s", $2, "-d", $3, options }'
-}
-
-# write_chain PROGRAM NAME RULES: replaces a chain's rules in one transaction, so that no packet
-# meets half of the rules, and makes INPUT jump to the chain.
-write_chain() {
-  local program="$1" name="$2" rules="$3"
-  local input_rules commands
-  input_rules=$("$program" --wait -S INPUT) || return
-  commands=$(echo "$rules" | sed "/^\$/d; s/^/-A $name /") || return
-  if ! has_line "$input_rules" "-A INPUT -j $name"; then
-    commands="$commands$NEWLINE-I INPUT -j $name"
-  fi
-  commit_commands "$program" ":$name - [0:0]" "$commands"
-}
-
-# print_chain PROGRAM NAME: prints a chain and the jump to the chain, as the kernel has them.
-print_chain() {
-  local all_rules
-  all_rules=$("$1" --wait -S) || return
-  echo "$all_rules" | awk -v name="$2" '$2 == name || $0 == "-A INPUT -j " name'
-}
-
-# remove_chain PROGRAM NAME
-remove_chain() {
-  local program="$1" name="$2"
-  local listing jump_deletions
-  listing=$(print_chain "$program" "$name") || return
-  [ -n "$listing" ] || return 0
-  jump_deletions=$(echo "$listing" | sed -n 's/^-A INPUT /-D INPUT /p') || return
-  commit_commands "$program" ${jump_deletions:+"$jump_deletions"} "-F $name" "-X $name"
-}
-
-# commit_commands PROGRAM LINE...: changes the table `filter` in one transaction.
-commit_commands() {
-  local program="$1"
-  shift
-  printf '%s\n' '*filter' "$@" COMMIT | "$program-restore" --wait --noflush
 }
