@@ -4,6 +4,7 @@ import { noteHarmless } from "../internal/pulumi/independent.ts";
 import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal } from "../internal/pulumi/sdk.ts";
 import { urlVariable } from "../internal/pulumi/urlVariable.ts";
+import { readScriptWithoutComments } from "../internal/shell/scriptText.ts";
 import { DockerEngineRecord } from "../internal/state/records/host.ts";
 import { formerOwnerOf } from "../internal/state/records/script.ts";
 import { lastRunOf } from "./access/lastRun.ts";
@@ -54,6 +55,8 @@ export interface DockerEngineArgs {
 /** Time limit, in seconds: cloud-init, another apt process and a download may each take minutes. */
 const INSTALL_SEC = 1800;
 
+const RESTORE = readScriptWithoutComments(new URL("docker/filterRestore.sh", import.meta.url));
+
 /**
  * Installs a Docker engine on a host that has none, together with the engine's prerequisites:
  * iptables, the AppArmor parser, a systemd unit and the group `docker`. An existing engine of any
@@ -61,6 +64,10 @@ const INSTALL_SEC = 1800;
  *
  * A new engine keeps at most 100 MB of logs for each container, unless the host already has a
  * daemon.json, or the engine is for a cluster store on a host without python3.
+ *
+ * If the installed engine is older than 28, the iptables chain `dockernet-bridges` drops the IPv4
+ * connections that other machines route to a container's own address or to 127.0.0.1. To admit a
+ * sender, insert an `ACCEPT` rule into `DOCKER-USER`.
  *
  * Deleting this resource removes the engine, with its images and packages, if this resource
  * installed the engine. An engine that still has containers or volumes stays installed, and a
@@ -108,6 +115,7 @@ export class DockerEngine extends pulumi.ComponentResource {
           ...engineVariables(source),
           ...peerVariables(peers),
           ...urlVariable(this, "Docker", url),
+          RESTORE,
         },
         // A host has only one engine.
         identity: [],

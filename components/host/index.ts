@@ -4,6 +4,7 @@ export * from "./docker/peers.ts";
 export * from "./docker/source.ts";
 export * from "./engine/dependencyChain.ts";
 export * from "./firewall/admit.ts";
+export * from "./firewall/bridgeFilter.ts";
 export * from "./firewall/foreignRules.ts";
 export * from "./firewall/guard.ts";
 export * from "./firewall/loginLimit.ts";

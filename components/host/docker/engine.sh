@@ -8,7 +8,7 @@
 #   owned         prints the owner of an engine that dockernet installed (owned.sh); needs no
 #                 variables
 #
-# Variables, in addition to the variables of source.sh and subnets.sh:
+# Variables, in addition to the variables of source.sh, subnets.sh and filter.sh:
 #   OWNER         project/stack; the only variable that down needs
 #   FORMER_OWNER  OWNER before its last change, as by a rename of the stack; may be empty
 . ../library/prelude.sh
@@ -18,6 +18,7 @@
 . ./source.sh
 . ./settings.sh
 . ./group.sh
+. ./filter.sh
 . ./removal.sh
 . ./sharing.sh
 
@@ -51,6 +52,7 @@ up() {
   if is_our_engine; then
     start_engine
     : >"$STATE/complete"
+    install_filter # Keeps other machines from routing to the containers.
   elif can_share_engine; then
     with_install_lock join_users
   fi
@@ -66,6 +68,7 @@ holds() {
   is_installation_complete || drifted "its installation is incomplete"
   unit_state=$(print_engine_unit_state) || exit
   case $unit_state in inactive | failed) drifted "it does not run" ;; esac
+  probe_filter
 }
 
 down() {
@@ -91,6 +94,7 @@ give_engine_up() {
     remove_engine_unless_used
   else
     hand_over_engine "somebody else has installed it"
+    remove_filter
     is_archive_used || rm -rf "$ARCHIVE_HOME"
   fi
   rm -r "$STATE"

@@ -59,6 +59,7 @@ remove_engine() {
   # Pruning the networks removes their bridges. Docker never removes docker0.
   if is_engine_active; then timeout 60 docker network prune --force >/dev/null; fi
   disable_engine_units
+  remove_filter
   remove_firewall_rules
   [ ! -e /sys/class/net/docker0 ] || ip link delete docker0
   uninstall_programs

@@ -20,17 +20,30 @@ const OPTIONS: Readonly<Record<string, Condition["of"]>> = {
   "-p": "protocol",
   "--dport": "port",
   "--dports": "port",
+  "--ctorigdst": "originalDestination",
   "--ctorigdstport": "originalPort",
   "--ctdir": "direction",
   "--ctstate": "state",
   "--state": "state",
 };
 
+const IS_BRIDGED = "--physdev-is-bridged";
+
 /**
  * iptables match modules (`-m NAME`) that add no condition by themselves. A rule that loads only
  * these modules can still be evaluated exactly.
  */
-const MODULES = ["tcp", "udp", "icmp", "multiport", "conntrack", "state", "addrtype", "comment"];
+const MODULES = [
+  "tcp",
+  "udp",
+  "icmp",
+  "multiport",
+  "conntrack",
+  "state",
+  "addrtype",
+  "physdev",
+  "comment",
+];
 
 /**
  * Matches a quoted value in iptables-save output. iptables-save quotes only the values of long
@@ -100,9 +113,11 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
   const conditions = words.flatMap((word, index): Condition[] => {
     if (isOnIncomingInterface(index))
       return [{ of: "destinationInterface", not: false, values: ["in"] }];
+    const not = words[index - 1] === "!";
+    if (word === IS_BRIDGED) return [{ of: "forwarding", not, values: ["bridged"] }];
     const of = OPTIONS[word];
     const values = words[index + 1]?.split(",") ?? [];
-    return of === undefined ? [] : [{ of, not: words[index - 1] === "!", values }];
+    return of === undefined ? [] : [{ of, not, values }];
   });
   const jumpIndex = words.findIndex((word) => word === "-j" || word === "-g");
   const jumpTarget = jumpIndex < 0 ? "" : (words[jumpIndex + 1] ?? "");
@@ -111,6 +126,7 @@ function readRule(text: string, table: string, backend: "nft" | "legacy", comman
     !word.startsWith("-") ||
     word === "-A" ||
     word in OPTIONS ||
+    word === IS_BRIDGED ||
     isOnIncomingInterface(index) ||
     (word === "-m" && MODULES.includes(words[index + 1] ?? ""));
   return {

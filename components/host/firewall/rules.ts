@@ -17,7 +17,9 @@ export interface Condition {
     | "out"
     | "protocol"
     | "port"
+    | "originalDestination"
     | "originalPort"
+    | "forwarding"
     | "direction"
     | "state";
   /** True if the condition is negated, so the packet must match none of the values. */

@@ -76,6 +76,10 @@ export interface PacketProperties {
   readonly protocol?: readonly string[] | undefined;
   /** The packets' destination ports. */
   readonly port?: readonly string[] | undefined;
+  /** The destination addresses of the packets' connections before NAT rewrote the addresses. */
+  readonly originalDestination?: readonly string[] | undefined;
+  /** `bridged` if the packets pass between two ports of one bridge, else `routed`. */
+  readonly forwarding?: readonly string[] | undefined;
   /** The destination ports of the packets' connections before NAT rewrote the ports. */
   readonly originalPort?: readonly string[] | undefined;
   /** The packets' direction within their connection: `original` or `reply`. */
@@ -128,13 +132,15 @@ export const mustHold = (conditions: readonly Condition[], packets: PacketProper
     return known !== undefined && known.length > 0 && known.every(holds);
   });
 
+const ADDRESSES: readonly Condition["of"][] = ["source", "destination", "originalDestination"];
+
 /**
  * True if a rule's value matches every packet with the `known` value. Unlike {@link fits}, returns
  * false if the rule covers only part of a subnet or if the rule's value cannot be parsed.
  */
 function covers(of: Condition["of"], value: string, known: string): boolean {
   if (of === "port") return /^\d/.test(value) && fits(of, value, known);
-  if (of !== "source" && of !== "destination") return fits(of, value, known);
+  if (!ADDRESSES.includes(of)) return fits(of, value, known);
   const whole = spanOf(value);
   const part = spanOf(known);
   return (
@@ -146,7 +152,7 @@ function covers(of: Condition["of"], value: string, known: string): boolean {
 }
 
 function fits(of: Condition["of"], value: string, known: string): boolean {
-  if (of === "source" || of === "destination") return sharesAddress(value, known);
+  if (ADDRESSES.includes(of)) return sharesAddress(value, known);
   if (of === "in" || of === "out")
     return /[+*]$/.test(value) ? known.startsWith(value.slice(0, -1)) : value === known;
   if (of === "state") return known.split(" ").includes(value.toLowerCase());

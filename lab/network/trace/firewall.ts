@@ -56,6 +56,8 @@ export function firewallTraversalsOf(
       ({ name }) => name === (first.device.master ?? first.device.name),
     );
     const hasDestination = arrival?.addresses.map(withoutPrefix).includes(first.flow.destination);
+    const bridge = first.device.master;
+    const isBridged = enters && leaves && bridge !== undefined && bridge === last.device.master;
     const packets = {
       source: both("source"),
       destination: both("destination"),
@@ -66,6 +68,8 @@ export function firewallTraversalsOf(
       out: [leaves ? (last.device.master ?? last.device.name) : ""],
       state: [`${isReply ? "established" : "new"}${isTranslated ? " dnat" : ""}`],
       direction: [isReply ? "reply" : "original"],
+      forwarding: [isBridged ? "bridged" : "routed"],
+      originalDestination: isReply ? undefined : [first.flow.destination],
       originalPort: isReply || !enters ? undefined : [String(first.flow.port ?? 0)],
     };
     return {

@@ -1,5 +1,6 @@
 import {
   type Firewall,
+  hasBridgeFilter,
   isDockerRule,
   type Rule,
   readFirewall,
@@ -64,6 +65,7 @@ function gapIn(facts: Facts, major: number): Pick<Finding, "why" | "fix" | "caut
   const why = "a machine on the same link can add a route to a container's own address";
   const firewall = readFirewall(facts);
   if (major < FILTERS_FROM) {
+    if (firewall && hasBridgeFilter(firewall)) return undefined;
     const unpublished = "; the FORWARD policy is ACCEPT, so this also applies to unpublished ports";
     return {
       why: firewall && forwardsByDefault(firewall) ? why + unpublished : why,

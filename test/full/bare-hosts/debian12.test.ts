@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { assertSurvivesFailingCalls } from "../../support/hosts/failingCalls.ts";
 import { freshPair } from "../../support/hosts/freshPair.ts";
 import { itOutlives } from "../../support/hosts/goneHost.ts";
+import { itKeepsNeighbourOut } from "../../support/hosts/neighbour.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 
 describe("two Debian 12 hosts that have only systemd, sshd and sudo", function () {
@@ -13,6 +14,13 @@ describe("two Debian 12 hosts that have only systemd, sshd and sudo", function (
     pair.lab().settle({ ...settings, hosts: pair.hosts().settings });
     await pair.comesUp(26);
     assert.deepEqual((await pair.lab().outputs()).urls, {});
+  });
+
+  itKeepsNeighbourOut({
+    hosts: pair.hosts,
+    up: () => pair.lab().stack.up(),
+    assertUnchanged: () => unchanged(pair.lab()),
+    reboot: pair.survivesReboot,
   });
 
   it("reports no drift if a program call of a probe fails", () =>

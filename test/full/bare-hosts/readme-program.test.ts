@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { quote } from "../../../components/internal/util/quote.ts";
-import { naming } from "../../support/assertions.ts";
+import { eventually, naming } from "../../support/assertions.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { README_PROGRAM } from "../../support/guides.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite, isAsItWas } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
+import { itKeepsNeighbourOut } from "../../support/hosts/neighbour.ts";
 import { makeShopOwner, type ShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
 import { nameServerAddresses } from "../../support/outsideServers.ts";
 import { PEERS } from "../../support/package/installed.ts";
@@ -70,6 +71,17 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
       await isUnchanged(stack);
     });
   }
+
+  itKeepsNeighbourOut({
+    hosts,
+    up: () => owner.runs("pulumi up --yes --stack dev"),
+    assertUnchanged: () => isUnchanged("dev"),
+    async reboot() {
+      await hosts().stop("h1");
+      await hosts().start("h1");
+      await eventually(() => fetch(urlOf(PORTS.prod.nginxPort)), 180_000);
+    },
+  });
 
   for (const [setting, holder] of [
     ["etcdPort", "shop/dev"],

@@ -1,11 +1,13 @@
 import {
   allowRepliesCommand,
   type Chain,
+  droppedByBridgeFilter,
   droppedByGuard,
   type Firewall,
   foreignRules,
   foreignRulesWithEffect,
   hasDockerZone,
+  isBridgeFilterDrop,
   isDockerRule,
   isGuardRule,
   managerOfRule,
@@ -118,7 +120,7 @@ function ifCounted(
 
 export function describeFirewallDrop({ inventory }: NamespaceGraph, obstacle: BlockingRule): Drop {
   const {
-    passage: { netns, flow, isReply },
+    passage: { netns, flow, packets, isReply },
     firewall,
     base,
     rule,
@@ -137,6 +139,10 @@ export function describeFirewallDrop({ inventory }: NamespaceGraph, obstacle: Bl
   }
   if (isGuardRule(rule)) {
     const finding = droppedByGuard(`${flowInWords(flow)} on ${netns.name}`);
+    return { finding, isEngines: false, rule: rule.text, obstacle };
+  }
+  if (isBridgeFilterDrop(firewall, rule, packets)) {
+    const finding = droppedByBridgeFilter(`${flowInWords(flow)} on ${netns.name}`);
     return { finding, isEngines: false, rule: rule.text, obstacle };
   }
   const what =

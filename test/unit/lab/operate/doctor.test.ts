@@ -328,6 +328,17 @@ describe("lab doctor on whether LAN neighbours can route directly to a container
     assert.deepEqual(levels("29", engine("library-import")), ["skipped"]);
   });
 
+  it("accepts a version before 28 only if DOCKER-USER jumps to dockernet's bridge filter", () => {
+    const levelWith = (...rules: string[]) => {
+      const filter = ["*filter", ...rules].map((line) => `rules.nft ${line}`);
+      const lines = [...recorded("20.10"), ...filter, ...linesOf(engine("26.1.5"))];
+      return judgeDirectRouting(readFacts(lines.join("\n")), CONFIG)[0]?.level;
+    };
+    const chain = "-A dockernet-bridges -j DOCKER-ISOLATION-STAGE-2";
+    assert.equal(levelWith(chain, "-A DOCKER-USER -j dockernet-bridges"), "ok");
+    assert.equal(levelWith(chain), "warning");
+  });
+
   it("warns about Docker 28 or later if its filter rules are turned off or missing", () => {
     assert.deepEqual(
       levels("29", { ...engine("29.1.3"), daemon: { "allow-direct-routing": true } }),
