@@ -10,12 +10,21 @@ const subnet = new hcloud.NetworkSubnet("lan", { networkId, ...place });
 const userKey = new SshKey("user", { file: `.keys/${pulumi.getStack()}` });
 const login = new hcloud.SshKey("user", { publicKey: userKey.publicKey });
 
+// The metadata service hands out the user data, with the host key. At each boot, these routing rules
+// admit the server's own packets, and refuse the packets that the server forwards for containers.
+// systemd-networkd removes the rules of other programs, unless their protocol is `kernel`.
+const bootcmd = [
+  "ip rule add priority 100 to 169.254.169.254 iif lo lookup main protocol kernel",
+  "ip rule add priority 101 to 169.254.169.254 prohibit protocol kernel",
+];
+
 function member(memberName: string, address: string) {
   // Each server has its own settings, so that an update can resize or move only one server.
   const settings = config.getObject<{ serverType?: string; location?: string }>(memberName);
   // The program chooses the host key, so the first login can already verify the server.
   const hostKey = new SshKey(`${memberName}-host`);
   const sshKeys = { ed25519_private: hostKey.privateKey, ed25519_public: hostKey.publicKey };
+  const cloudConfig = pulumi.jsonStringify({ ssh_keys: sshKeys, bootcmd });
   const server = new hcloud.Server(
     memberName,
     {
@@ -24,7 +33,7 @@ function member(memberName: string, address: string) {
       location: settings?.location ?? "nbg1",
       sshKeys: [login.id],
       networks: [{ networkId, ip: address, aliasIps: [] }],
-      userData: pulumi.interpolate`#cloud-config\n${pulumi.jsonStringify({ ssh_keys: sshKeys })}\n`,
+      userData: pulumi.interpolate`#cloud-config\n${cloudConfig}\n`,
     },
     // Two servers cannot have the same private address, so the old server must go first.
     { dependsOn: subnet, deleteBeforeReplace: true, protect: true },

@@ -24,6 +24,34 @@ import {
 
 const EXAMPLE = join(PROJECT, "examples/hcloud");
 const SERVER = "hcloud:index/server:Server";
+const METADATA = "169.254.169.254";
+/** The test's server gets this address (RFC 5737) in place of the metadata service's address. */
+const STAND_IN = "192.0.2.254";
+const OTHER_SERVICE = "192.0.2.253";
+
+/**
+ * Connects two namespaces to a host: `cloud` with a TCP server at both addresses, and `container`,
+ * whose packets the host forwards. Prints each request that gets an answer.
+ */
+const REQUESTS = `echo 1 >/proc/sys/net/ipv4/ip_forward
+  connect() {
+    ip netns add $1
+    ip link add $1 up type veth peer name eth0 netns $1
+    ip address add $2.1/24 dev $1
+    ip -n $1 address add $2.$3/24 dev eth0
+    ip -n $1 link set eth0 up
+    ip -n $1 route add default via $2.1
+  }
+  connect container 198.51.100 2
+  connect cloud 192.0.2 253
+  ip -n cloud address add ${STAND_IN}/24 dev eth0
+  ip netns exec cloud python3 -c 'import socket, time; s = socket.create_server(("", 80)); time.sleep(60)' >/dev/null 2>&1 &
+  until ip netns exec cloud ss -Hltn | grep -q :80; do sleep 0.2; done
+  for address in ${OTHER_SERVICE} ${STAND_IN}; do
+    request="exec 3<>/dev/tcp/$address/80"
+    if timeout 5 bash -c "$request"; then echo host $address; fi
+    if ip netns exec container timeout 5 bash -c "$request"; then echo container $address; fi
+  done`;
 
 /** Puts the example next to the packed package, with the example's version of @pulumi/hcloud. */
 async function installExample(): Promise<string> {
@@ -115,7 +143,7 @@ describe("the example for Hetzner Cloud", function () {
     assert.equal(typeof userData, "object");
     const seed = scratchFolder();
     writeFiles(seed, {
-      "seed/nocloud/user-data": textOf(userData),
+      "seed/nocloud/user-data": textOf(userData).replaceAll(METADATA, STAND_IN),
       "seed/nocloud/meta-data": { "instance-id": "node1", "public-keys": [publicKeys.user] },
     });
     const base = `BASE=${await bareImage("trixie")}`;
@@ -155,11 +183,21 @@ describe("the example for Hetzner Cloud", function () {
     await eventually(() => runCommand(shell, ["true"]), 120_000, 1_000);
 
     const keyLine = readFileSync(keyFile("node1-host"), "utf8").split("\n")[3] ?? "";
-    const copies = `cloud-init status --wait >/dev/null; rm -r /var/lib/cloud/seed
-      grep -rlF -e "$1" /etc /run/cloud-init /var/lib/cloud /var/log | xargs stat -c '%U %a' | sort -u`;
+    const copies = `cloud-init status --wait >/dev/null
+      grep -rlF --exclude-dir=seed -e "$1" /etc /run/cloud-init /var/lib/cloud /var/log | xargs stat -c '%U %a' | sort -u`;
     assert.equal(
       await runCommand(shell, ["sh", "-c", copies, "sh", keyLine]),
       "root 400\nroot 600",
     );
+  });
+
+  it("keeps only containers from a stand-in for the metadata service, also after a reboot", async () => {
+    const onServer = (script: string) => run("docker", ["exec", name, "sh", "-euc", script]);
+    const expected = [`host ${OTHER_SERVICE}`, `container ${OTHER_SERVICE}`, `host ${STAND_IN}`];
+    assert.deepEqual((await onServer(REQUESTS)).split("\n"), expected);
+
+    await run("docker", ["restart", name]);
+    await eventually(() => onServer("systemctl is-active ssh"), 120_000, 1_000);
+    assert.deepEqual((await onServer(REQUESTS)).split("\n"), expected);
   });
 });
