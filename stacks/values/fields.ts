@@ -132,7 +132,9 @@ export const engineArchive = z.strictObject({
     ),
   sha256: checksums
     .optional()
-    .describe("Checksums of the archive for `amd64` and `arm64`; built in for 20.10.24 and 28.5.2"),
+    .describe(
+      "Checksums of the archive for `amd64` and `arm64`; built in for 20.10.24, 28.5.2 and 29.10.2",
+    ),
 });
 
 const user = z

@@ -96,10 +96,17 @@ install_archive() {
   programs=$(list_archive_programs) || exit
   # shellcheck disable=SC2086 # one word a program
   ensure_programs engine $programs
-  unpack_archive docker "$ARCHIVE_HOME"
-  check_unpacked_version
+  # The repair of a symlink must not upgrade an engine from the archive of an earlier release.
+  if ! has_unpacked_engine; then
+    unpack_archive docker "$ARCHIVE_HOME"
+    check_unpacked_version
+  fi
   for link in $LINKS; do ln -sfn "$ARCHIVE_HOME/${link##*/}" "$link"; done
   print_unit >"$UNIT_FILE"
+}
+
+has_unpacked_engine() {
+  [ -e "${STATE:?}/complete" ] && [ -x "$ARCHIVE_HOME/dockerd" ] && [ -x "$ARCHIVE_HOME/docker" ]
 }
 
 # archives.sh calls this function.
@@ -125,7 +132,7 @@ check_unpacked_version() {
 print_unit() {
   cat <<EOF
 [Unit]
-Description=Docker engine $VERSION
+Description=Docker engine
 Wants=network-online.target
 After=network-online.target firewalld.service
 

@@ -10,13 +10,13 @@ import {
 export interface DockerArchive {
   /**
    * Version of Docker in the archive.
-   * @default - 28.5.2; for a cluster store 20.10.24
+   * @default - 29.10.2; for a cluster store 20.10.24
    */
   readonly version?: string;
   /**
    * SHA-256 of the archive for each architecture. A host whose architecture has no checksum is
    * refused.
-   * @default - built-in checksums, available for 20.10.24 and 28.5.2
+   * @default - built-in checksums, available for 20.10.24, 28.5.2 and 29.10.2
    */
   readonly sha256?: Checksums;
   /**
@@ -44,13 +44,10 @@ export interface EngineSource {
  */
 const GENERATIONS = {
   clusterStore: { oldest: 20, newest: 20, version: "20.10.24" },
-  current: { oldest: 25, newest: 999, version: "28.5.2" },
+  current: { oldest: 25, newest: 999, version: "29.10.2" },
 } as const;
 
-/**
- * SHA-256 checksums of Docker's archives. Docker publishes none; docs/guides/own-hosts.md says
- * where these values come from.
- */
+/** SHA-256 checksums of Docker's archives. docs/guides/own-hosts.md names their sources. */
 const RELEASES: Readonly<Record<string, Checksums>> = {
   "20.10.24": {
     amd64: "ab91092320a87691a1eaf0225b48585db9c69cff0ed4b0f569f744ff765515e3",
@@ -59,6 +56,10 @@ const RELEASES: Readonly<Record<string, Checksums>> = {
   "28.5.2": {
     amd64: "ea90cfd12e1eeb12aa1c971741adb8bd4ed88e2a574eaac13f5029a1dbc6300d",
     arm64: "9e4f82996ab790724094475ebed33a736434bfe5d45231b676fef22ffb80044d",
+  },
+  "29.10.2": {
+    amd64: "6813af07af22b513006ef8c5a06ce9de8e19342274fdd300999ebd11ef5501d9",
+    arm64: "99b00c61e432feedd1c723fb95c9d8b639e7d46948d527346764f467611d205f",
   },
 };
 

@@ -202,6 +202,29 @@ describe("a Docker engine that this stack has installed", () => {
       assert.equal(home(left), "/usr/local/lib/dockernet-engine", left);
   });
 
+  it("keeps the archive of an earlier release, also when a lost symlink is repaired", () => {
+    const { run, state, begin } = host({ docker: "" });
+    begin("archive");
+    writeFileSync(join(state, "complete"), "");
+    const unpacked = `mkdir "$ARCHIVE_HOME"; cd "$ARCHIVE_HOME"
+      echo 'echo Docker version 28.5.2, build x' | tee docker >dockerd; chmod +x docker dockerd`;
+    const stubs = "ensure_programs() { :; }; unpack_archive() { echo unpacked; }";
+    const { status, stdout } = run(
+      `${unpacked}; ${stubs}; install_archive; ${SPIES}; existed() { :; }; up`,
+    );
+    assert.deepEqual([status, stdout], [0, "start\n28.5.2\n"]);
+    assert.equal(engineSourceProblem({ archive: { version: "28.5.2" } }), undefined);
+  });
+
+  it("has the bridge filter only in a version before 28", () => {
+    const result = (version: string) =>
+      host({ dockerd: `echo Docker version ${version}, build x` }).run(
+        "remove_chain() { echo removed; }; ensure_chain() { echo written; exit; }; apply_filter",
+      ).stdout;
+    const versions = ["20.10.24+dfsg1", "27.5.1", "28.0.0", "29.10.2"];
+    assert.deepEqual(versions.map(result), ["written\n", "written\n", "removed\n", "removed\n"]);
+  });
+
   it("is kept on destroy, with its owner mark, if dpkg-query fails", () => {
     const { run, state, begin } = host({ dockerd: "", "dpkg-query": "exit 2" });
     begin("package");
