@@ -31,6 +31,7 @@
 . ./doubts.sh
 . ./trial.sh
 . ./narrowing.sh
+. ./kept.sh
 
 SUBJECT="guard of the cluster's ports"
 CLAIM=$STATE/${NAME-}.claim
@@ -65,6 +66,7 @@ down() {
   remove_leftover_trial
   [ -d "$STATE" ] || return 0
   lock_claims
+  leave_claim_to_kept_node
   rm -f "$CLAIM"
   other_claims=$(print_claims) || exit
   if [ -z "$other_claims" ]; then
@@ -138,6 +140,7 @@ close_ports() {
   mkdir -p "$STATE"
   print_wanted_claim >"$STATE/next"
   mv "$STATE/next" "$CLAIM"
+  rm -f "$KEPT_CLAIM"
   apply_claims || refuse_guard "iptables rejects the rules"
   if has_systemd; then install_restore_unit; fi
   if [ -n "$narrowing_doubt" ]; then
@@ -153,10 +156,13 @@ close_ports() {
 print_open_result() { echo "open ${ATTEMPT:?} ${1%%"$NEWLINE"*}"; }
 
 print_wanted_claim() {
-  local port
+  local port member
   echo "# Owner: ${OWNER:?}"
   for port in ${PORTS:?}; do
     echo "port ${port%/*} ${port#*/}"
+  done
+  for member in ${MEMBERS?}; do
+    echo "member $member"
   done
   echo "${ADMITTED:?}" | sed 's/^/admit /'
 }
@@ -203,7 +209,7 @@ list_traffic_doubts() {
 # the host again.
 leave_ports_open() {
   local other_claims
-  rm -f "$CLAIM"
+  rm -f "$CLAIM" "$KEPT_CLAIM"
   other_claims=$(print_claims) || exit
   if [ -n "$other_claims" ]; then
     remove_restore_unit
@@ -214,7 +220,7 @@ leave_ports_open() {
 }
 
 probe_closed_ports() {
-  local saved_claim wanted_claim program
+  local saved_claim wanted_claim program saved_rules current_rules
   saved_claim=$(print_file_if_present "$CLAIM") || exit
   wanted_claim=$(print_wanted_claim) || exit
   [ "$saved_claim" = "$wanted_claim" ] || drifted "the file $CLAIM is missing or was changed"
@@ -222,6 +228,10 @@ probe_closed_ports() {
     has_rules "$program" ||
       drifted "rules of the chain $CHAIN in $program are missing or were changed"
   done
+  saved_rules=$(print_file_if_present "$STATE/containers") || exit
+  current_rules=$(for_containers print_chain iptables $CHAIN) || exit
+  [ "$current_rules" = "$saved_rules" ] ||
+    drifted "rules of the chain $CHAIN in the table mangle are missing or were changed"
   if has_systemd && ! has_restore_unit; then
     drifted "the unit $UNIT is missing or disabled"
   fi
@@ -233,6 +243,7 @@ remove_guard() {
   for program in $FIREWALL_PROGRAMS; do
     remove_chain "$program" $CHAIN
   done
+  for_containers remove_chain iptables $CHAIN
   remove_restore_unit
   rm -r "$STATE"
 }

@@ -15,13 +15,13 @@ keep_senders_if_in_doubt() {
   if [ -n "$narrowing_doubt" ]; then ADMITTED=$ADMITTED$NEWLINE$dropped_lines; fi
 }
 
-# The claim of a renamed stack has the former owner.
+# The claim of a renamed stack has the former owner, and the claim of a kept node has no owner.
 list_former_lines() {
   local claim_file owner
   for claim_file in "$STATE"/*.claim; do
     [ -e "$claim_file" ] || continue
     owner=$(print_file_owner "$claim_file") || return
-    [ "$owner" = "${OWNER:?}" ] || [ "$claim_file" = "$CLAIM" ] || continue
+    has_word "${OWNER:?} -" "$owner" || [ "$claim_file" = "$CLAIM" ] || continue
     sed -n 's/^admit //p' "$claim_file" || return
   done
 }

@@ -1,8 +1,9 @@
 # shellcheck source-path=components/host/guard
-# Turns the claims on this host into one iptables chain. Each step of a stack that wants the guard
-# has a claim: a file with these lines.
+# Turns the claims on this host into iptables chains. Each step of a stack that wants the guard has
+# a claim: a file with these lines.
 #   port PROTOCOL NUMBER       a port to close
 #   admit SOURCE DESTINATION   senders that may use the ports, at an address of this host
+#   member ADDRESS             a host whose ports the containers of this host must not reach
 #
 # The chain never accepts a packet, so the host's own firewall still judges the admitted packets.
 # restore.sh runs these functions without `set -e`, so each function checks its commands itself.
@@ -37,6 +38,32 @@ apply_claims() {
     write_chain "$program" $CHAIN "$admitting_rules$NEWLINE$dropping_rules" || return
     listing=$(print_chain "$program" $CHAIN) || return
     echo "$listing" >"$STATE/$program" || return
+  done
+  dropping_rules=$(print_container_rules "$claims") || return
+  for_containers write_chain iptables $CHAIN "$dropping_rules" || return
+  for_containers print_chain iptables $CHAIN >"$STATE/containers"
+}
+
+# for_containers COMMAND...: runs a function of chains.sh on the chain for forwarded packets. In the
+# table `filter`, Docker would put its own rules in front of that chain.
+for_containers() (
+  TABLE=mangle
+  PARENT_CHAIN=FORWARD
+  "$@"
+)
+
+# print_container_rules CLAIMS: a container's packets leave with this host's address, which the other
+# members admit. So this host must drop the packets that its containers send to the cluster's ports.
+print_container_rules() {
+  local members member bridge
+  members=$(echo "$1" | awk '$1 == "member" && !is_listed[$2]++ { print $2 }') || return
+  echo "-m conntrack --ctstate ESTABLISHED -j RETURN"
+  # This host may route between members, through a bridge that only has a name like Docker's.
+  for member in $members; do echo "-s $member -j RETURN"; done
+  for member in $members; do
+    for bridge in docker0 docker_gwbridge br-+; do
+      print_port_rules "$1" "-i $bridge -d $member -j DROP" || return
+    done
   done
 }
 

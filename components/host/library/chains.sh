@@ -1,17 +1,20 @@
 # shellcheck source-path=components/host/library
-# Writes, lists and removes a chain of the iptables table `filter`. A unit runs these functions
-# without `set -e`, so each function checks its commands itself.
+# Writes, lists and removes an iptables chain. A unit runs these functions without `set -e`, so each
+# function checks its commands itself.
 #
-# Variable:
+# Variables:
+#   TABLE         the chain's table
 #   PARENT_CHAIN  the chain that jumps to the written chain
 . ./text.sh
+
+TABLE=filter
 
 # write_chain PROGRAM NAME RULES [POSITION]: replaces a chain's rules in one transaction, so that no
 # packet meets half of the rules. A missing jump is inserted at POSITION, by default at the top.
 write_chain() {
   local program="$1" name="$2" rules="$3" position="${4:-1}"
   local parent_rules commands
-  parent_rules=$("$program" --wait -S "${PARENT_CHAIN:?}") || return
+  parent_rules=$("$program" --wait -t "$TABLE" -S "${PARENT_CHAIN:?}") || return
   commands=$(echo "$rules" | sed "/^\$/d; s/^/-A $name /") || return
   if ! has_line "$parent_rules" "-A $PARENT_CHAIN -j $name"; then
     commands="$commands$NEWLINE-I $PARENT_CHAIN $position -j $name"
@@ -22,7 +25,7 @@ write_chain() {
 # print_chain PROGRAM NAME: prints a chain and the jump to the chain, as the kernel has them.
 print_chain() {
   local all_rules
-  all_rules=$("$1" --wait -S) || return
+  all_rules=$("$1" --wait -t "$TABLE" -S) || return
   echo "$all_rules" |
     awk -v name="$2" -v jump="-A ${PARENT_CHAIN:?} -j $2" '$2 == name || $0 == jump'
 }
@@ -37,9 +40,9 @@ remove_chain() {
   commit_commands "$program" ${jump_deletions:+"$jump_deletions"} "-F $name" "-X $name"
 }
 
-# commit_commands PROGRAM LINE...: changes the table `filter` in one transaction.
+# commit_commands PROGRAM LINE...: changes the table in one transaction.
 commit_commands() {
   local program="$1"
   shift
-  printf '%s\n' '*filter' "$@" COMMIT | "$program-restore" --wait --noflush
+  printf '%s\n' "*$TABLE" "$@" COMMIT | "$program-restore" --wait --noflush
 }

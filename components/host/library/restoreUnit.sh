@@ -8,6 +8,7 @@
 #   RESTORE           the text of the unit's script
 
 UNITS=/etc/systemd/system
+NFTABLES_DROP_INS=$UNITS/nftables.service.d
 ENGINES="docker.service snap.docker.dockerd.service"
 FIREWALLS="firewalld.service ufw.service nftables.service"
 FIREWALLS="$FIREWALLS netfilter-persistent.service iptables.service ip6tables.service"
@@ -16,12 +17,16 @@ has_systemd() { [ -d /run/systemd/system ]; }
 
 install_restore_unit() {
   local unit_text messages
-  # The unit may be running, and sh reads a script while it runs. So
-  # replace the file instead of overwriting its text.
+  # The unit may be running, and sh reads a script while it runs. So replace the file instead of
+  # overwriting its text.
   echo "${RESTORE:?}" >"${UNIT_FOLDER:?}/next"
   mv "$UNIT_FOLDER/next" "$UNIT_FOLDER/restore.sh"
   unit_text=$(print_restore_unit) || exit
   echo "$unit_text" >"$UNITS/${UNIT:?}"
+  # A reload of nftables flushes all rules, and starts no other unit.
+  mkdir -p "$NFTABLES_DROP_INS"
+  printf '[Service]\nExecReload=-/bin/sh %s/restore.sh\n' "$UNIT_FOLDER" \
+    >"$NFTABLES_DROP_INS/$UNIT.conf"
   # systemctl remarks on each unit in WantedBy that the host lacks.
   messages=$(systemctl enable "$UNIT" 2>&1) ||
     refuse "the unit $UNIT could not be enabled: ${messages##*"$NEWLINE"}"
@@ -64,6 +69,7 @@ has_restore_unit() {
 remove_restore_unit() {
   [ -e "$UNITS/$UNIT" ] || return 0
   systemctl --quiet disable "$UNIT"
-  rm "$UNITS/$UNIT"
+  rm -f "$UNITS/$UNIT" "$NFTABLES_DROP_INS/$UNIT.conf"
+  if [ -d "$NFTABLES_DROP_INS" ]; then rmdir --ignore-fail-on-non-empty "$NFTABLES_DROP_INS"; fi
   systemctl daemon-reload
 }

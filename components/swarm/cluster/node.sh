@@ -47,6 +47,7 @@ check() {
 up() {
   if [ "$swarm_state" != inactive ]; then existed; fi
   mark_node_as_ours
+  if [ -s "$STATE/kept" ]; then : >"$STATE/kept"; fi
   leave_if_removed
   await_swarm
   if [ "$swarm_state" = inactive ]; then

@@ -61,7 +61,7 @@ list_other_networks() {
 keep_node_for() {
   local first_user="${1%%"$NEWLINE"*}"
   : >"${STATE:?}/owner"
-  : >"$STATE/kept"
+  echo "${STACK-}" >"$STATE/kept" # The port guard reads who has given the node up.
   echo "${SUBJECT:?}: in use by $first_user, so this host stays in its swarm; docker swarm leave --force ends that" >&2
 }
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { naming } from "../../support/assertions.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { freshPair, itLeavesBare } from "../../support/hosts/freshPair.ts";
 import { PINGS, pingsFromStranger } from "../../support/hosts/stranger.ts";
@@ -15,6 +16,14 @@ describe("the port guard of the lab overlay, on hosts with a public and a privat
     settle({ guardPorts: false });
     await pair.lab().stack.up();
     assert.equal(await pings(), PINGS);
+  });
+
+  it("starts a stopped engine, and fails at the end while other software uses 4789", async () => {
+    await pair.hosts().on("h2", "systemctl stop docker.socket docker");
+    await pair.hosts().on("h2", "ip link add theirs type vxlan id 7 dstport 4789");
+    settle();
+    await assert.rejects(pair.lab().stack.up(), naming("h2-guard", "guardPorts"));
+    await pair.hosts().on("h2", "systemctl is-active docker; ip link delete theirs");
   });
 
   it("drops a stranger's packets by default, and restarts no engine", async () => {

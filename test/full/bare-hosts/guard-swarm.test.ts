@@ -7,6 +7,7 @@ import {
   SwarmNetwork,
 } from "../../../components/index.ts";
 import { networkOf } from "../../../components/internal/util/cidr.ts";
+import { quote } from "../../../components/internal/util/quote.ts";
 import { ownLabHost } from "../../../stacks/environment/labHosts.ts";
 import { ownHost } from "../../../stacks/settings/hosts.ts";
 import { bundle } from "../../../toolchain/package/bundle.js";
@@ -57,7 +58,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
   });
   const off = swarm({ guardPorts: false });
   const up = async (options = swarm()) => (await stack.up(options)).stdout;
-  const rules = (name: string) => on(name, "iptables -S; ip6tables -S");
+  const rules = (name: string) => on(name, "iptables -S; iptables -t mangle -S; ip6tables -S");
   const guarded = () =>
     Promise.all(["h1", "h2"].map(async (name) => (await rules(name)).includes("dockernet")));
   const stranger = async () => ({
@@ -176,6 +177,30 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
       await isClosed();
     });
 
+    it("drops the VXLAN that a container of another node sends with that node's address", async () => {
+      await on(
+        "h1",
+        `docker run -d --init --name sender ${hosts().registry.hostImages.tiny} sleep 1d`,
+      );
+      const namespace = `/proc/${await on("h1", "docker inspect -f {{.State.Pid}} sender")}/ns/net`;
+      const send = (script: string) =>
+        on("h1", `nsenter --net=${namespace} sh -euc ${quote(script)}`);
+      const pings = () =>
+        pingsFromStranger(hosts(), TARGET, { send, address: privateAddress("h2") });
+      assert.equal(await pings(), 0);
+      await on("h1", "iptables -t mangle -F dockernet-guard");
+      assert.equal(await pings(), PINGS);
+      await on("h1", "docker rm --force sender; systemctl start dockernet-guard");
+    });
+
+    it("stays while a person's containers keep the swarm, until a stack takes the swarm over", async () => {
+      await up(swarm({}, {}));
+      await isClosed();
+      await up();
+      assert.doesNotMatch(await on("h2", "ls /var/lib/dockernet-guard"), /kept/);
+      await isClosed();
+    });
+
     it("is the cause that explain names for a stranger and a container, but not for a member", async () => {
       const file = join(scratchFolder(), "dockernet.cjs");
       await bundle(file);
@@ -194,6 +219,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
       };
       assert.deepEqual(await faults(STRANGER, "host:4789/udp"), ["port-guard"]);
       assert.deepEqual(await faults("local", `${privateAddress("h1")}:2377`), ["port-guard"]);
+      assert.deepEqual(await faults("local", `${privateAddress("h2")}:7946`), ["port-guard"]);
       assert.deepEqual(await faults(privateAddress("h2"), "host:2377"), []);
     });
 
@@ -216,6 +242,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
     for (const fault of [
       "iptables -F INPUT",
       "ip6tables -F dockernet-guard",
+      "iptables -t mangle -F dockernet-guard",
       "iptables -I dockernet-guard -j RETURN",
       "systemctl disable dockernet-guard",
       "rm -r /var/lib/dockernet-guard",
@@ -265,7 +292,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
       },
       nftables: {
         start: "systemctl enable --now nftables",
-        reload: "systemctl restart nftables",
+        reload: "systemctl restart nftables; systemctl reload nftables",
         end: "systemctl disable nftables",
       },
     };
