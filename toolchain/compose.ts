@@ -56,7 +56,7 @@ export const compose: Step = {
 function releaseForThisMachine(): Download {
   const folder = `https://github.com/docker/compose/releases/download/v${COMPOSE_VERSION}`;
   const file = `docker-compose-${process.platform}-${ARCHITECTURES[process.arch] ?? process.arch}`;
-  return { url: `${folder}/${file}`, checksumsUrl: `${folder}/checksums.txt`, notFound: [] };
+  return { url: `${folder}/${file}`, checksumsUrl: `${folder}/checksums.txt` };
 }
 
 function install(program: string): string {

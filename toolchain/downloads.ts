@@ -21,15 +21,9 @@ export interface Archive {
 export interface Download {
   readonly url: string;
   readonly checksumsUrl: string;
-  /** The HTTP statuses with which the download site reports a missing file. */
-  readonly notFound: readonly number[];
 }
 
 const SITE = "https://get.pulumi.com";
-/**
- * A mirror on Amazon S3 responds to a missing file with 403, unless the client may list the bucket.
- */
-const NOT_ON_MIRROR = [403, 404];
 const MAX_CHECKSUM_LIST_BYTES = 2 ** 20;
 
 const locations = (
@@ -81,11 +75,7 @@ export async function findArchive(archive: Archive): Promise<Download | undefine
   const mirror = process.env.DOCKERNET_PULUMI_MIRROR;
   const url = await (mirror ? requireServed(mirror, archive.path) : officialUrl(archive));
   if (url === undefined) return undefined;
-  return {
-    url,
-    checksumsUrl: `${dirname(url)}/${archive.checksums}`,
-    notFound: mirror ? NOT_ON_MIRROR : [404],
-  };
+  return { url, checksumsUrl: `${dirname(url)}/${archive.checksums}` };
 }
 
 async function officialUrl({ release, path }: Archive): Promise<string | undefined> {
@@ -127,24 +117,18 @@ export async function withArchive(
   }
 }
 
-/**
- * Throws if a downloaded archive does not match the published checksum. If the site has no checksum
- * file, only prints a warning.
- */
-async function verify({ url, checksumsUrl, notFound }: Download, file: string): Promise<void> {
+/** Throws unless a downloaded archive matches the published checksum. */
+async function verify({ url, checksumsUrl }: Download, file: string): Promise<void> {
   const name = basename(url);
   const source = maskUrlCredentials(checksumsUrl);
-  const list = `${file}.checksums`;
-  const status = await downloadToFile(checksumsUrl, list, notFound);
-  if (status !== 200)
-    return say(
-      `warning: installing ${name} unverified: ${source} answers with HTTP status ${status}`,
-    );
-
   const refusal = (why: string) =>
     new SetupError(
       `${name} was not installed: ${why}. Try again; on a mirror, copy both files from the release`,
     );
+  const list = `${file}.checksums`;
+  await downloadToFile(checksumsUrl, list).catch((error: Error) => {
+    throw refusal(error.message);
+  });
   if (statSync(list).size > MAX_CHECKSUM_LIST_BYTES)
     throw refusal(`${source} has more than ${MAX_CHECKSUM_LIST_BYTES} bytes`);
   const listed = listedChecksum(readFileSync(list, "utf8"), name);

@@ -29,15 +29,8 @@ export async function statusOf(url: string): Promise<number | undefined> {
   return status === undefined ? undefined : Number(status);
 }
 
-/**
- * Downloads a URL to a file, and returns the HTTP status. Throws unless the status is 200 or listed
- * in `tolerated`. A tolerated status creates no file.
- */
-export async function downloadToFile(
-  url: string,
-  file: string,
-  tolerated: readonly number[] = [],
-): Promise<number> {
+/** Downloads a URL to a file. Throws unless the HTTP status is 200. */
+export async function downloadToFile(url: string, file: string): Promise<void> {
   const failure = (why: string) =>
     new SetupError(`could not download ${maskUrlCredentials(url)}: ${why}`);
   const status = await run(process.execPath, [REQUEST, file], requestFor(url)).then(
@@ -46,8 +39,7 @@ export async function downloadToFile(
       throw failure(errorTail(error, 1));
     },
   );
-  if (status !== 200 && !tolerated.includes(status)) throw failure(`HTTP status ${status}`);
-  return status;
+  if (status !== 200) throw failure(`HTTP status ${status}`);
 }
 
 /**

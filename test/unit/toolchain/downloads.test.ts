@@ -115,6 +115,7 @@ describe("the set-up's downloads of Pulumi archives", () => {
     const children: ChildProcess[] = [];
     const record = (event: unknown) => children.push((event as { process: ChildProcess }).process);
     const seen: string[] = [];
+    answers[LIST] = body(`${sum("sha256")}  ${name}\n`);
     subscribe("child_process", record);
     await download((file) => seen.push(file, readFileSync(file, "utf8"))).finally(() =>
       unsubscribe("child_process", record),
@@ -156,6 +157,9 @@ describe("the set-up's downloads of Pulumi archives", () => {
     ["has a different checksum", body(`${sum("sha256", "other")}  ${name}\n`), sum("sha256")],
     ["lacks the archive", body(`${sum("sha256")}  other.tar.gz\n`), LIST],
     ["is truncated", cut, LIST],
+    ["is missing", status(404), LIST],
+    ["is missing on S3, which answers with HTTP 403", status(403), LIST],
+    ["is empty", body(""), LIST],
     ["fails with HTTP 503", status(503), "503"],
   ] as const) {
     it(`are not used if the list of checksums ${what}`, async () => {
@@ -163,11 +167,4 @@ describe("the set-up's downloads of Pulumi archives", () => {
       await assertRefused(said);
     });
   }
-
-  it("are used with a warning if the mirror has no checksum list", async () => {
-    for (const code of [403, 404]) {
-      answers[LIST] = status(code);
-      naming("warning", name, LIST, String(code))({ message: await download(() => {}) });
-    }
-  });
 });
