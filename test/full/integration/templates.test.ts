@@ -26,10 +26,11 @@ describe(`the templates of the installed package, with npm ${NEWEST.npm}`, funct
   });
 
   for (const template of ["template", "template-hosts"]) {
-    it(`${template} commits no package, and npm ci installs from git in a second clone`, async () => {
+    it(`${template} commits no package, .env or key, and npm ci installs from git in a second clone`, async () => {
       await sh(`pulumi new ${folder}/installed/node_modules/dockernet/${template} --generate-only --yes --name shop --dir ${template}
-        cd ${template}; npm install --allow-git=all git+file://${folder}/repository; ${COMMIT}`);
-      assert.equal(await sh(`git -C ${template} ls-files node_modules`), "");
+        cd ${template}; mkdir .keys sub; touch .env sub/.env .keys/dev
+        npm install --allow-git=all git+file://${folder}/repository; ${COMMIT}`);
+      assert.equal(await sh(`git -C ${template} ls-files node_modules .env sub .keys`), "");
       await sh(`git clone ${template} ${template}-clone; cd ${template}-clone
         npm ci; test -d node_modules/from-git`);
       await assert.rejects(sh(`cd ${template}-clone; rm .npmrc; npm ci`), /EALLOWGIT/);
