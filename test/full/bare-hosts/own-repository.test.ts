@@ -75,7 +75,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
 
   it("warns of a password in plain text, with a command that encrypts the password", async () => {
     const printed = await inShop("pulumi preview");
-    await inShop(/pulumi config get .*/.exec(printed)?.[0] ?? assert.fail(printed));
+    await inShop(/value=\$\(pulumi config get .*/.exec(printed)?.[0] ?? assert.fail(printed));
     assert.ok(!(await inShop("cat Pulumi.production.yaml")).includes("$ecret"));
   });
 

@@ -21,7 +21,7 @@ export async function plainSecretWarnings(
     for (const key of keys.map(quoteIfNeeded)) {
       warnings.add(
         `the setting ${key} is used as a secret, but the stack's settings file has it in plain text. ` +
-          `Encrypt the setting before you commit the file: pulumi config get ${stack} ${key} | pulumi config set ${stack} --secret ${key}`,
+          `Encrypt the setting before you commit the file: value=$(pulumi config get ${stack} ${key}) && printf %s "$value" | pulumi config set ${stack} --secret ${key}`,
       );
     }
   }
