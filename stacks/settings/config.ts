@@ -167,7 +167,7 @@ function describeIssue(issue: z.core.$ZodIssue): string {
   return `${issue.path.join(".")}: ${issue.message}`;
 }
 
-const settingsError = ({ stack }: Identity, problems: readonly string[]) =>
+export const settingsError = ({ stack }: Identity, problems: readonly string[]) =>
   new RunError(
     `settings of stack ${stack} (stacks/Pulumi.${stack}.yaml):\n  ${problems.join("\n  ")}`,
   );

@@ -2,11 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { logInfo, ownIdentity } from "../../components/forLabs.ts";
 import { DEFAULT_ENGINE } from "../../components/internal/index.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
-import { parseConfig, settingPaths } from "./config.ts";
+import { parseConfig, settingPaths, settingsError } from "./config.ts";
 import type { StackConfig } from "./displaced.ts";
 import { engineSettingProblem } from "./engineSetting.ts";
 import { usesLocalEngine } from "./hostNeeds.ts";
 import { withPreset } from "./presets.ts";
+import { changedValues, writtenSettings } from "./written.ts";
 
 /**
  * Reads the stack's settings from the Pulumi configuration and from environment variables, and
@@ -23,6 +24,9 @@ export function readConfig(): StackConfig {
   const engine = process.env.DOCKER_HOST || DEFAULT_ENGINE;
   const problem = engineSettingProblem(all, engine);
   if (problem !== undefined) throw new pulumi.RunError(problem);
+  // `npx pulumi` has checked the file already, but the user's own Pulumi CLI has not.
+  const changed = changedValues(writtenSettings(identity.stack)).map(({ problem }) => problem);
+  if (changed.length > 0) throw settingsError(identity, changed);
   const raw = Object.entries(all)
     .filter(([key]) => key.startsWith(prefix))
     .map(([key, value]) => [key.slice(prefix.length), value] as const);

@@ -1,8 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { parseDocument } from "yaml";
-import { PROJECT } from "../../toolchain/environment.ts";
 import type { Config } from "./resolved.ts";
+import { writtenSettings } from "./written.ts";
 
 /**
  * Returns the names of the secrets in `app.variables`. Pulumi does not tell a program which values
@@ -10,8 +7,7 @@ import type { Config } from "./resolved.ts";
  */
 export function secretVariablesOf({ secret, identity, settings }: Config): string[] {
   if (!secret) return [];
-  const file = join(PROJECT, "stacks", `Pulumi.${identity.stack}.yaml`);
-  const written = parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "");
+  const written = writtenSettings(identity.stack);
   const isInClear = (name: string, value: string): boolean =>
     [`${identity.project}:app`, "app"].some(
       (key) => `${written.getIn(["config", key, "variables", name]) ?? ""}` === value,

@@ -12,6 +12,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { readUserFile } from "../../../stacks/settings/userFile.ts";
+import { changedValues } from "../../../stacks/settings/written.ts";
 import { PROJECT_NAME } from "../../../toolchain/environment.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { settingsOf } from "./environments.ts";
@@ -105,12 +106,8 @@ export function parseSettingsFile(name: string, bytes: Uint8Array): SettingsFile
       const keys = path.filter(isPair).map((pair) => nameOf(pair.key));
       if (!mayBeSecret(keys)) problems.push(`${at(map)}: ${keys.slice(1).join(".")} ${NO_SECRET}`);
     },
-    Scalar: (_, scalar) => {
-      const { type, tag, source = "" } = scalar;
-      if (type === "PLAIN" && tag === undefined && CHANGED.test(source))
-        problems.push(`${at(scalar)}: ${changedProblem(source)}`);
-    },
   });
+  for (const { node, problem } of changedValues(document)) problems.push(`${at(node)}: ${problem}`);
   const top = document.contents;
   if (top !== null && !isEmpty(top) && !isMap(top)) {
     return refused(`${at(top)}: ${mapProblem("a map with the key config", top)}`);
@@ -149,13 +146,6 @@ const UNREADABLE = /[^\t\n\x20-\x7e\x85\xa0-\ud7ff\ue000-\ufffc\u{10000}-\u{10ff
  * otherwise as UTF-8.
  */
 const decode = (bytes: Uint8Array): string => legacyHookDecode(bytes).replace(/\r\n?/g, "\n");
-
-/**
- * Matches unquoted YAML values that Pulumi silently converts: timestamps, and number formats such
- * as `010` or `1_000` that YAML 1.2 has dropped.
- */
-const CHANGED =
-  /^(\d{4}-\d\d?-\d\d?([Tt ][\d:.]+(Z|[-+][\d:]+)?)?|[-+]?(0b[01]+|0[\d_]+|\d[\d_]*_[\d_.]*|\.(inf|nan)))$/i;
 
 /**
  * Strips the project's namespace from a config key, and returns the setting's name. Pulumi treats a
@@ -224,10 +214,6 @@ const doubleProblem = (key: string, line: string) =>
 const topProblem = (key: string) => `${key} does nothing here; settings are indented below config:`;
 const namespaceProblem = (key: string) =>
   `${key}: no such setting; this project's settings begin with ${PROJECT_NAME}:`;
-
-const changedProblem = (value: string) =>
-  `Pulumi reads ${value} as another value; put it in quotes, or write a decimal ` +
-  "number without leading zeros";
 
 function mapProblem(expected: string, node: unknown): string {
   if (isSeq(node)) return `expected ${expected}, got a list`;

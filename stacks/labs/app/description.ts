@@ -29,7 +29,9 @@ export const app = describeSingleHostLab({
     variables: z
       .record(
         z.string(),
-        z.union([z.string(), z.int(), z.boolean()], expected("a string")).transform(String),
+        z
+          .union([z.string(), z.int(), z.boolean()], expected("a string in quotes"))
+          .transform(String),
         expected("a map such as {TAG: v2}"),
       )
       .default({})

@@ -44,7 +44,7 @@ const settings = z.strictObject({
         "swarm's network",
     ),
   environment: z
-    .record(z.string(), z.string(expected("a string")))
+    .record(z.string(), z.string(expected("a string in quotes")))
     .default({})
     .describe("Environment variables for the hit counter's front end"),
   port: port.describe("Port of the hit counter's front end on each host; by default 5000"),

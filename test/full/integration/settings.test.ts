@@ -38,6 +38,11 @@ const WRITTEN = [
   "0b11",
   "0b2",
   "1e3",
+  "8.0",
+  "0X1f",
+  "-0x1",
+  "1_0e3",
+  "-0",
   "1e",
   "3.10",
   ".5",
@@ -100,6 +105,17 @@ describe("the settings file parser, compared with the real Pulumi CLI", function
       if (problems.length === 0)
         assert.deepEqual(values, { [a]: passed[a], [b]: passed[b] }, WRITTEN[at]);
     }
+  });
+
+  it("refuses each variable that Pulumi would pass with another text", async () => {
+    const plain = WRITTEN.filter((value) => !/^(['"!~]|Null)/.test(value));
+    const fileWith = (values: readonly string[]): string =>
+      `config:\n  dockernet:app:\n    variables:\n${values.map((value, at) => `      V${at}: ${value}\n`).join("")}`;
+    const { variables } = JSON.parse((await read(fileWith(plain))).app ?? "");
+    const changed = plain.filter((value, at) => String(variables[`V${at}`]) !== value);
+    const isRefused = (value: string): boolean =>
+      parseSettingsFile("", Buffer.from(fileWith([value]))).problems.length > 0;
+    assert.deepEqual(plain.filter(isRefused), changed);
   });
 
   it("reads CRLF and CR line endings, a byte order mark and UTF-16 as Pulumi does", async () => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { parseSettingsFile } from "../../../../lab/operate/state/settingsFile.ts";
+import { naming } from "../../../support/assertions.ts";
 
 const parse = (text: string | Buffer) =>
   parseSettingsFile("stacks/Pulumi.mine.yaml", Buffer.from(text as string));
@@ -57,6 +58,33 @@ describe("a settings file", () => {
     });
   }
 
+  const RESPELLED =
+    "8.0 1.10 0x1F 0X1f -0x1 0o7 0O7 0b_1 12e3 1_0e3 .5 5. +5 -0 089 1_000 True FALSE 2026-12-18 12345678901234567890";
+  for (const value of RESPELLED.split(" ")) {
+    it(`is refused if a variable is ${value}, and yields that text if the value is in quotes`, () => {
+      for (const settingsWith of [environment, variable]) {
+        const [message = "", ...others] = parse(settingsWith(value)).problems;
+        naming("Pulumi.mine.yaml:4", "RELEASED", `"${value}"`)({ message });
+        assert.deepEqual(others, []);
+        const { values } = parse(settingsWith(`"${value}"`));
+        assert.ok(Object.values(values).join().includes(`"RELEASED":"${value}"`));
+      }
+    });
+  }
+
+  it("is refused if a variable gets 8.0 through an alias or a tag", () => {
+    const aliased = "config:\n  overlay: {slowness: &n 8.0}\n  app: {variables: {TAG: *n}}\n";
+    for (const text of [aliased, variable("!!float 8.0")])
+      naming("app.variables", '"8.0"')({ message: parse(text).problems.join() });
+  });
+
+  it("accepts unquoted variables that keep their text, and any spelling in other settings", () => {
+    for (const value of ["8080", "-1", "0", "true", "yes", "1.2.3", "v8.0", "_1", "!!str 8.0"])
+      assert.deepEqual(parse(variable(value)).problems, [], value);
+    const text = "config:\n  hosts: [{slowness: 2.0, sudo: True}]\n";
+    assert.deepEqual(parse(text).problems, []);
+  });
+
   for (const [what, text] of [
     ["no content", ""],
     ["only a comment", "# mine\n"],
@@ -96,6 +124,10 @@ describe("a settings file", () => {
 /** Returns a settings file that sets an environment variable of the swarm lab to `value`. */
 function environment(value: string): string {
   return `config:\n  dockernet:swarm:\n    environment:\n      RELEASED: ${value}\n`;
+}
+
+function variable(value: string): string {
+  return `config:\n  dockernet:app:\n    variables:\n      RELEASED: ${value}\n`;
 }
 
 /**
