@@ -1,5 +1,6 @@
 // What lab/ and stacks/ use of this folder. Nothing here may load Pulumi.
 export * from "./shell/facts.ts";
+export * from "./shell/hostKey.ts";
 export * from "./shell/hostShell.ts";
 export * from "./shell/providerShell.ts";
 export * from "./shell/scriptText.ts";

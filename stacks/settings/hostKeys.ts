@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { isEd25519 } from "../../components/internal/index.ts";
 import { pathOf, SSH_TOOL_TIMEOUT_MS, type SshConfig } from "./sshConfig.ts";
 import { fileProblem, isRegularFile } from "./userFile.ts";
 
@@ -8,12 +9,8 @@ const DEFAULT_PORT = 22;
  * MiB.
  */
 const MOST_KNOWN_KIB = 16 * 1024;
-/**
- * Matches a known_hosts line: an optional marker, host names and an ed25519 key (see sshd(8)). A
- * line with a malformed key does not match, so the line is skipped, as ssh would skip it.
- */
-const ENTRY =
-  /^[ \t]*(?:(@\S+)[ \t]+)?[^\s@#]\S*[ \t]+ssh-ed25519[ \t]+(AAAAC3NzaC1lZDI1NTE5AAAAI[A-P][A-Za-z\d+/]{42})(?!\S)/;
+/** Matches a known_hosts line: an optional marker, host names and an ed25519 key (see sshd(8)). */
+const ENTRY = /^[ \t]*(?:(@\S+)[ \t]+)?[^\s@#]\S*[ \t]+ssh-ed25519[ \t]+(\S+)/;
 const SINGLE_SPACED = /^\S+ ssh-ed25519 \S/;
 
 /**
@@ -59,8 +56,9 @@ export function knownHostKey(
 
 function trustedKeys(lines: readonly string[]): string[] {
   const entries = lines.flatMap((line) => {
-    const [, marker, key] = ENTRY.exec(line) ?? [];
-    return key === undefined ? [] : [{ line, marker, key: `ssh-ed25519 ${key}` }];
+    const [, marker, key = ""] = ENTRY.exec(line) ?? [];
+    // Like ssh, skip a line with a malformed key.
+    return isEd25519(key) ? [{ line, marker, key: `ssh-ed25519 ${key}` }] : [];
   });
   const revoked = new Set(
     entries.filter(({ marker }) => marker === "@revoked").map(({ key }) => key),

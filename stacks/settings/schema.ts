@@ -2,11 +2,11 @@ import * as z from "zod";
 import { expected, valueProblem } from "../../components/internal/index.ts";
 import { describedLab, LAB_NAMES, type LABS, LABS_BY_ROW, type LabName } from "../labs/index.ts";
 import {
-  addressRefinement,
   EVERY_ADDRESS,
   host,
   hostAddressProblem,
   MAX_HOSTS,
+  refinementOf,
 } from "../values/fields.ts";
 import { hostImages } from "./hostImages.ts";
 
@@ -35,7 +35,7 @@ export const Settings = z.strictObject({
   publishAddress: z
     .ipv4(expected("an IPv4 address of this host"))
     .superRefine(
-      addressRefinement((address) =>
+      refinementOf((address) =>
         address === EVERY_ADDRESS ? undefined : hostAddressProblem(address),
       ),
     )

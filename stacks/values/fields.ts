@@ -8,6 +8,7 @@ import {
   isHostOf,
   isInside,
   isUser,
+  keyDamage,
   LOOPBACK,
   parseCidr,
   reservedProblem,
@@ -44,10 +45,10 @@ export const subnetSchema = (least: number, most: number) =>
 export const hostAddressProblem = (address: string): string | undefined =>
   isAddress(address) && !isInside(LOOPBACK, address) ? reservedProblem(address) : undefined;
 
-export const addressRefinement =
-  (problemOf: (address: string) => string | undefined) =>
-  (address: string, context: z.RefinementCtx) => {
-    const problem = problemOf(address);
+export const refinementOf =
+  (problemOf: (value: string) => string | undefined) =>
+  (value: string, context: z.RefinementCtx) => {
+    const problem = problemOf(value);
     if (problem) context.addIssue(problem);
   };
 
@@ -158,7 +159,8 @@ export const expectedHostKey = (whose: string): string =>
 const hostKey = (whose: string) =>
   z
     .string({ error: expectedHostKey(whose) })
-    .refine(isHostKey, expected("ssh-ed25519 and the key"));
+    .refine(isHostKey, { ...expected("ssh-ed25519 and the key"), abort: true })
+    .superRefine(refinementOf(keyDamage));
 
 /**
  * The settings of a jump host. Omitted values come from the host's `ProxyJump` in `sshConfig`, if
@@ -192,7 +194,7 @@ export const host = z.strictObject({
     .ipv4(
       expected("an IPv4 address of one of its interfaces (to log in by DNS name, set sshAddress)"),
     )
-    .superRefine(addressRefinement(hostAddressProblem))
+    .superRefine(refinementOf(hostAddressProblem))
     .describe("Address at which the other hosts reach this host"),
   sshAddress: addressOrName
     .optional()

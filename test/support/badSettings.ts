@@ -1,6 +1,8 @@
+import { HOST_KEY } from "./hosts/hostKey.ts";
+
 type Bad = readonly [setting: string, settings: Readonly<Record<string, unknown>>];
 
-const HOST = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 A" };
+const HOST = { name: "a", address: "10.0.0.1", hostKey: HOST_KEY };
 
 /** Special-purpose address ranges (RFC 6890), which no network of a lab may use. */
 const SPECIAL = [
@@ -63,11 +65,13 @@ export const BAD_SETTINGS: readonly Bad[] = [
   ["hosts.0.address", { hosts: [{ ...HOST, address: "node1" }] }],
   ["hosts.0.hostKey", { hosts: [{ name: "a", address: "10.0.0.1", hostKey: "ssh-rsa AAAA" }] }],
   ["hosts.0.hostKey", { hosts: [{ name: "a", address: "10.0.0.1" }] }],
-  ["hosts.0.jump", { hosts: [{ ...HOST, keyFile: "/none", jump: "bastion" }] }],
+  ["hosts.0.hostKey", { hosts: [{ ...HOST, hostKey: HOST_KEY.slice(0, -5) }] }],
   [
-    "hosts.0.keyFile",
-    { hosts: [{ ...HOST, keyFile: "/none", jump: { hostKey: "ssh-ed25519 AAAA" } }] },
+    "hosts.0.jump.hostKey",
+    { hosts: [{ ...HOST, jump: { hostKey: HOST_KEY.replace("B", " B") } }] },
   ],
+  ["hosts.0.jump", { hosts: [{ ...HOST, keyFile: "/none", jump: "bastion" }] }],
+  ["hosts.0.keyFile", { hosts: [{ ...HOST, keyFile: "/none", jump: { hostKey: HOST_KEY } }] }],
   [
     "hosts.0.jump.address",
     { hosts: [{ ...HOST, keyFile: "/none", jump: { address: "-oProxyCommand=id" } }] },
@@ -86,7 +90,7 @@ export const BAD_SETTINGS: readonly Bad[] = [
   ],
   ["hosts.0.keyFile", { hosts: [HOST] }],
   ["hosts.0.keyfile", { hosts: [{ ...HOST, keyfile: "x" }] }],
-  ["hosts.0.name", { hosts: [{ address: "10.0.0.1", hostKey: "ssh-ed25519 A", keyFile: "x" }] }],
+  ["hosts.0.name", { hosts: [{ address: "10.0.0.1", hostKey: HOST_KEY, keyFile: "x" }] }],
   ["hosts.0.name", { hosts: [{ ...HOST, name: "a;touch /pwned" }] }],
   ["hosts.0.name", { hosts: [{ ...HOST, name: "-oProxyCommand=id" }] }],
   ["hosts.0.port", { hosts: [{ ...HOST, port: 0 }] }],

@@ -12,8 +12,8 @@ import { type Finding, findingsInWords, withHostInFixes } from "../../internal/u
 import { cached } from "../../internal/util/objects.ts";
 import { errorTail } from "../../internal/util/run.ts";
 import type { SshHost } from "../machines/host.ts";
+import { checkOnce } from "./checkOnce.ts";
 import { sessionOf } from "./commandLogin.ts";
-import { checkOnce } from "./refusals.ts";
 import { identifyVm } from "./serials/identify.ts";
 
 // Judges the first login to a host, before the providers try the same login for each step.

@@ -3,6 +3,7 @@ import { withoutPrivateKey } from "../../internal/shell/sshOptions.ts";
 import type { PinnedLogin } from "../../internal/ssh/account.ts";
 import type { SshHost } from "../machines/host.ts";
 import { commandLoginOf, surroundingsOf } from "./commandLogin.ts";
+import { refuseDamagedKeys } from "./damagedKeys.ts";
 import { identifyVm } from "./serials/identify.ts";
 import { awaitsItsVm } from "./vm.ts";
 
@@ -15,7 +16,7 @@ export async function scriptLoginOf(
   host: SshHost,
   environment?: NodeJS.ProcessEnv,
 ): Promise<PinnedLogin | undefined> {
-  const vm = await identifyVm(host);
+  const [vm] = await Promise.all([identifyVm(host), refuseDamagedKeys(host)]);
   return (await awaitsItsVm(host)) ? undefined : commandLoginOf(host, vm?.serial, environment);
 }
 
@@ -24,7 +25,7 @@ export async function engineLoginOf(
   host: SshHost,
   { SSH_AUTH_SOCK }: NodeJS.ProcessEnv,
 ): Promise<PinnedLogin | undefined> {
-  const vm = await identifyVm(host);
+  const [vm] = await Promise.all([identifyVm(host), refuseDamagedKeys(host)]);
   const { host: address, port, user, hostKey } = host.connection;
   const jump = host.jump && withoutPrivateKey(host.jump);
   const known = await valueIfKnown({ address, port, user, hostKey, keyFile: host.keyFile, jump });

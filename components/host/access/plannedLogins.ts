@@ -7,7 +7,7 @@ import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { type Finding, findingsInWords, withHostInFixes } from "../../internal/util/finding.ts";
 import type { SshHost } from "../machines/host.ts";
 import { askHost } from "./ask.ts";
-import { checkOnce } from "./refusals.ts";
+import { checkOnce } from "./checkOnce.ts";
 
 // Counts the logins that a preview plans for each host, and compares them with the host's rate limit.
 

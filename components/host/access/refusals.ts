@@ -3,37 +3,23 @@ import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../../internal/pulumi/checked.ts";
 import { isLab, recoverCommand, upCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
-import { connection, perRun, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { connection, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { keyOf } from "../../internal/shell/sshOptions.ts";
 import { sessionFor } from "../../internal/ssh/sessions.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
-import { cached } from "../../internal/util/objects.ts";
 import type { Host, SshHost } from "../machines/host.ts";
 import { isAway, knockIn, loginOn } from "../machines/knock.ts";
 import { endpointOf, type Machine, nameOfMachine } from "../machines/recorded.ts";
 import { expectedTraces, showsTrace, TRACES } from "../machines/traces.ts";
 import { askHost } from "./ask.ts";
+import { checkOnce, checks } from "./checkOnce.ts";
 import { identityProblem, RESOURCE_ADVICE } from "./identity.ts";
 
 // Stops an update that would take a new machine for the recorded machine, or delete from a dead
 // machine. Labs are exempt, because their wrapper of `pulumi` adapts the state to the hosts.
 
 const knock = (machine: Machine) => knockIn(sessionFor(loginOn(machine)));
-
-/** All resources of a host share a check and its error object, which Pulumi prints once. */
-const checks = perRun(() => new Map<string, Promise<void>>());
-
-export function checkOnce(
-  key: string,
-  findProblem: () => Promise<string | undefined>,
-): Promise<void> {
-  return cached(checks(), key, () =>
-    findProblem().then((problem) => {
-      if (problem !== undefined) throw refusal(forTerminal(problem));
-    }),
-  );
-}
 
 export const warnOnce = (warning: string, resource?: pulumi.Resource): Promise<void> =>
   checkOnce(warning, () => logWarning(forTerminal(warning), resource).then(() => undefined));

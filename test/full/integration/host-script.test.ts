@@ -8,6 +8,7 @@ import { local } from "@pulumi/command";
 import { type CustomResourceOptions, secret } from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import { type Host, HostScript } from "../../../components/host/HostScript.ts";
+import { RemoteEngine } from "../../../components/host/RemoteEngine.ts";
 import { scriptOf } from "../../../components/internal/shell/hostShell.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
@@ -372,6 +373,26 @@ describe("HostScript, run locally and over SSH", function () {
     const program: PulumiFn = () =>
       loggingInWith(credentials, { dependsOn: new local.Command("authorize") })();
     assert.match((await stack.preview({ program })).stdout, /warning: .*Permission denied/s);
+  });
+
+  it("refuses a truncated or wrapped key of a host or jump host in the preview", async () => {
+    const { host: address, hostKey } = server.connection;
+    const [type, key = ""] = String(hostKey).split(" ");
+    const truncated = `${type} ${key.slice(0, -5)}`;
+    const wrapped = `${type} ${key.slice(0, 40)} ${key.slice(40)}`;
+    const direct = {
+      kind: "ssh",
+      connection: { ...server.connection, hostKey: truncated },
+    } as const;
+    const jump = { address, user: "root", port: 22, hostKey: wrapped };
+    const behindJump = { kind: "ssh", connection: server.connection, jump } as const;
+    const scriptOn = (host: Host) => new HostScript("there", { host, script: SCRIPT });
+    for (const [declare, cause] of [
+      [() => scriptOn(direct), /hostKey.* 63 /],
+      [() => scriptOn(behindJump), /hostKey.* 40 /],
+      [() => new RemoteEngine("engine", { host: direct }), /hostKey.* 63 /],
+    ] as const)
+      await assert.rejects(stack.preview({ program: async () => void declare() }), cause);
   });
 
   it("refuses an RSA host key before connecting", async () => {

@@ -11,12 +11,12 @@ import { parseConfig } from "../../../stacks/settings/config.ts";
 import { fitToState } from "../../../stacks/settings/fitToState.ts";
 import { naming } from "../../support/assertions.ts";
 import { writeProject } from "../../support/compose/projects.ts";
+import { HOST_KEY as hostKey } from "../../support/hosts/hostKey.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
 import { inputsOf, textOf } from "../mocks.ts";
 
 const image = "example/web";
-const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
 const SHOP = {
   services: {
     proxy: { image, ports: ["8080:80", "53:53", "53:53/udp", "9000"], networks: ["front"] },

@@ -7,6 +7,7 @@ import { reservationsOn } from "../../../stacks/settings/reservations.ts";
 import { keysAt } from "../../../stacks/settings/schema.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { BAD_SETTINGS, refused, toPulumiConfig } from "../../support/badSettings.ts";
+import { HOST_KEY } from "../../support/hosts/hostKey.ts";
 
 const BASICS = { project: "dockernet", stack: "basics" };
 const parse = (raw: Record<string, string>) => parseConfig(BASICS, raw);
@@ -43,9 +44,7 @@ describe("parseConfig", () => {
   });
 
   it("refuses a DNS name as a host's address, and suggests sshAddress", () => {
-    const hosts = JSON.stringify([
-      { name: "a", address: "vm1.example.org", hostKey: "ssh-ed25519 A" },
-    ]);
+    const hosts = JSON.stringify([{ name: "a", address: "vm1.example.org", hostKey: HOST_KEY }]);
     assert.throws(() => parse({ hosts }), /hosts\.0\.address: .*sshAddress/);
   });
 
@@ -139,7 +138,7 @@ describe("parseConfig", () => {
   });
 
   it("explains a wrongly typed value in any setting without schema jargon", () => {
-    const host = { name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 A" };
+    const host = { name: "a", address: "10.0.0.1", hostKey: HOST_KEY };
     const wrong = [
       null,
       true,

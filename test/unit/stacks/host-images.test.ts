@@ -7,12 +7,12 @@ import { parseConfig } from "../../../stacks/settings/config.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { withRecordedImages } from "../../../stacks/settings/recordedImages.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { HOST_KEY as hostKey } from "../../support/hosts/hostKey.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
 
 describe("the container images for the user's own hosts", () => {
   const keyFile = join(scratchFolder(), "key");
-  const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
   const hosts = [1, 2].map((number) => ({
     name: `node${number}`,
     address: `10.0.0.${number}`,

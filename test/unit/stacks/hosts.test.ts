@@ -11,13 +11,14 @@ import { accessToOwnHost, type OwnHost, ownHost } from "../../../stacks/settings
 import { knownHosts, nodesProblem } from "../../../stacks/settings/knownHosts.ts";
 import type { HostSettings } from "../../../stacks/values/fields.ts";
 import { naming } from "../../support/assertions.ts";
+import { HOST_KEY } from "../../support/hosts/hostKey.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const SETTINGS = {
   name: "a",
   address: "10.0.0.1",
-  hostKey: "ssh-ed25519 AAAA",
+  hostKey: HOST_KEY,
   sudo: false,
   slowness: 1,
   gone: false,

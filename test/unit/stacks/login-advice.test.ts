@@ -13,6 +13,7 @@ import {
 } from "../../../stacks/settings/loginAdvice.ts";
 import type { HostSettings } from "../../../stacks/values/fields.ts";
 import { naming } from "../../support/assertions.ts";
+import { HOST_KEY as hostKey } from "../../support/hosts/hostKey.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
@@ -21,7 +22,6 @@ describe("the advice from ~/.ssh/config after a failed SSH login", () => {
   const file = join(home, ".ssh", "config");
   const keyFile = join(home, "key");
   const address = "10.0.0.1";
-  const hostKey = "ssh-ed25519 AAAA";
   const base: HostSettings = {
     name: "a",
     address,

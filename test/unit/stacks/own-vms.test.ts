@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { HOST_KEY } from "../../support/hosts/hostKey.ts";
 import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs/guides/own-hosts.md"), "utf8");
-const HOST_KEY = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
 /**
  * Returns the SSH config that Lima writes for a VM. `vagrant` below returns Vagrant's equivalent.
  */

@@ -21,13 +21,12 @@ import { redisMoveProblem } from "../../../stacks/settings/redisHome.ts";
 import { unusedSettings } from "../../../stacks/settings/unused.ts";
 import { settingsAfter } from "../../support/advice.ts";
 import { naming } from "../../support/assertions.ts";
+import { HOST_KEY as hostKey } from "../../support/hosts/hostKey.ts";
 import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
 import { inputsOf, requestOf } from "../mocks.ts";
-
-const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
 
 describe("placing labs on the user's hosts", () => {
   const keyFile = join(scratchFolder(), "key");

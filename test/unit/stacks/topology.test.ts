@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Topology } from "../../../stacks/topology/topology.ts";
+import { HOST_KEY } from "../../support/hosts/hostKey.ts";
 import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../built.ts";
 import type { Registered } from "../mocks.ts";
 import { COMPATIBLE_LABS } from "../together.ts";
@@ -102,7 +103,7 @@ describe("the topology", () => {
     assert.equal(node?.in, "container:dockernet-basics-docker-node1");
     assert.equal(topology.nodes.find(({ id }) => id === node?.in)?.in, "host:");
     const hosts = [
-      { name: "vm", address: "10.9.9.9", hostKey: "ssh-ed25519 AAAA", keyFile: "x", gone: true },
+      { name: "vm", address: "10.9.9.9", hostKey: HOST_KEY, keyFile: "x", gone: true },
     ];
     const own = await buildWithMocks("basics", {
       labs: '["overlay"]',

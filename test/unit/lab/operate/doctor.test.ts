@@ -39,6 +39,7 @@ import type { LabName } from "../../../../stacks/labs/index.ts";
 import { parseConfig } from "../../../../stacks/settings/config.ts";
 import { labsOn } from "../../../../stacks/settings/placement.ts";
 import type { Config } from "../../../../stacks/settings/resolved.ts";
+import { HOST_KEY } from "../../../support/hosts/hostKey.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { COMPATIBLE_LABS } from "../../together.ts";
 import {
@@ -773,7 +774,7 @@ describe("lab doctor", () => {
     assert.deepEqual(labsOn(practice, "docker-node1"), ["namespaces", "overlay"]);
     const keyFile = join(folder, "key");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
-    const hosts = [{ name: "a", address: "10.0.0.1", hostKey: "ssh-ed25519 AAAA", keyFile }];
+    const hosts = [{ name: "a", address: "10.0.0.1", hostKey: HOST_KEY, keyFile }];
     const own = configOf({ hosts, namespaces: { host: "a" } });
     assert.ok(!labsRunAsCurrentUser(own).includes("namespaces"));
     assert.deepEqual(

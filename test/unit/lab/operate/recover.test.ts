@@ -26,6 +26,7 @@ import {
 import { backUpStateFiles } from "../../../../toolchain/copies.ts";
 import { backendFolder, countResources, stacksFolder } from "../../../../toolchain/fileBackend.ts";
 import { naming } from "../../../support/assertions.ts";
+import { HOST_KEY as hostKey } from "../../../support/hosts/hostKey.ts";
 import { scratchFolder, uniqueName } from "../../../support/workshop.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
 
@@ -172,7 +173,6 @@ describe("backup copies of the Pulumi state", () => {
     write("", 3);
     program("docker", "");
     program("ssh", "exit 255");
-    const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
     const hosts = [{ name: "node1", address: "10.0.8.1", hostKey }];
     writeFileSync(settingsOf(name), JSON.stringify({ config: { "dockernet:hosts": hosts } }));
     await assert.rejects(

@@ -18,6 +18,7 @@ import { withPreset } from "../../../../stacks/settings/presets.ts";
 import type { Topology } from "../../../../stacks/topology/topology.ts";
 import { CHECKOUT_DATA_FOLDER, PROJECT } from "../../../../toolchain/environment.ts";
 import { settingsOn } from "../../../support/hosts/application.ts";
+import { HOST_KEY as hostKey } from "../../../support/hosts/hostKey.ts";
 import { scratchFolder } from "../../../support/workshop.ts";
 import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../../built.ts";
 
@@ -133,7 +134,6 @@ describe("lab graph", () => {
   it("draws the README's two-machine example exactly as in docs/two-machines.svg", async () => {
     const keyFile = join(scratchFolder(), "key");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
-    const hostKey = `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`;
     const settings = settingsOn("README.md");
     settings.hosts = settings.hosts.map((host: object) => ({ ...host, hostKey, keyFile }));
     const raw = Object.entries(settings).map(([key, value]) => [
