@@ -1,4 +1,5 @@
-import { spawnSync } from "node:child_process";
+import { type SpawnSyncReturns, spawnSync } from "node:child_process";
+import { availableParallelism } from "node:os";
 import { UserError } from "../../internal/util/userError.ts";
 import { isOlder } from "../../internal/util/versions.ts";
 
@@ -10,6 +11,9 @@ export class ComposeError extends UserError {}
 
 const TIMEOUT_SEC = 60;
 const MAX_OUTPUT_MIB = 64;
+const MAX_MEMORY_GIB = 1;
+/** Linux counts the stacks of Compose's threads as memory, and Go may start a thread for each core. */
+const STACK_MIB = 8;
 
 /** Older versions cannot print a path as the file has it, and some take only one `--env-file`. */
 export const OLDEST_COMPOSE = "2.18.1";
@@ -79,16 +83,16 @@ export function composeConfig({
   variables,
   override,
 }: ComposeCall): ComposeOutput {
-  const [program = "", ...words] = command;
+  // A Compose file may use $PWD and expect the project's folder, where a user would run Compose.
+  const env = { ...process.env, PWD: folder, ...variables };
+  const [program = "", ...words] = [...memoryLimiter(env), ...command];
   const lastFile = override === undefined ? [] : ["--file", "-"];
   const result = spawnSync(
     program,
     [...words, ...options, ...lastFile, "config", ...configOptions, "--format", "json"],
     {
-      // A Compose file may use $PWD and expect the project's folder, where a user would run
-      // Compose.
       cwd: folder,
-      env: { ...process.env, PWD: folder, ...variables },
+      env,
       input: override ?? "",
       encoding: "utf8",
       timeout: 1000 * TIMEOUT_SEC,
@@ -97,6 +101,8 @@ export function composeConfig({
     },
   );
   if (result.error) throw new ComposeError(`Compose ${whyAborted(result.error)}`);
+  const crash = whyCrashed(result);
+  if (crash) throw new ComposeError(`Compose ${crash}`);
   const messages = result.stderr.split("\n").map(messageIn).filter(Boolean);
   if (result.status !== 0)
     throw new ComposeError(`Compose cannot read the project:\n${messages.join("\n")}`);
@@ -119,6 +125,31 @@ export function composeConfigOrUndefined<T>(
     if (error instanceof ComposeError || error instanceof SyntaxError) return undefined;
     throw error;
   }
+}
+
+/**
+ * Returns the words that start a program with limited memory, because a few nested aliases or
+ * variables make Compose take all memory. Returns no words on a system without prlimit(1), such as
+ * macOS. A shell's `ulimit` is no substitute, because a shell changes the variables that it passes on.
+ */
+function memoryLimiter(env: NodeJS.ProcessEnv): string[] {
+  const bytes = MAX_MEMORY_GIB * 2 ** 30 + availableParallelism() * STACK_MIB * 2 ** 20;
+  const options = [`--data=${bytes}:`, "--"];
+  const { status } = spawnSync("prlimit", [...options, "true"], { env });
+  return status === 0 ? ["prlimit", ...options] : [];
+}
+
+const MEMORY_ADVICE =
+  "Look for YAML aliases that repeat other aliases, and for variables in env files that repeat other variables";
+
+/** Returns a short cause if Compose has crashed, because Go then prints hundreds of lines. */
+function whyCrashed({ status, signal, stderr }: SpawnSyncReturns<string>): string | undefined {
+  if (signal) return `was ended by ${signal}, perhaps for lack of memory. ${MEMORY_ADVICE}`;
+  if (status === 0 || !/^(goroutine \d+ .*|runtime stack):$/m.test(stderr)) return undefined;
+  if (/out of memory|cannot allocate memory|pthread_create failed/.test(stderr))
+    return `ran out of memory, of which it may use ${MAX_MEMORY_GIB} GiB. ${MEMORY_ADVICE}`;
+  const [cause = ""] = /^(panic|fatal error|SIG\w+): .*/m.exec(stderr) ?? [];
+  return `crashed while reading the project: ${messageIn(cause)}`;
 }
 
 function whyAborted({ code, message }: NodeJS.ErrnoException): string {
