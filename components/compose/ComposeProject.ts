@@ -15,7 +15,8 @@ import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { digestsIn, historyOf, type SettingsDigests } from "./plan/history.ts";
 import { checkExpectations, refuseWrongExpectations } from "./prove/expect/check.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./read/command.ts";
-import { type Project, readProject } from "./read/readProject.ts";
+import { type Project, readProject, throwIfComposeProblems } from "./read/readProject.ts";
+import { secretSizeProblems } from "./read/secretSizes.ts";
 import { variableTexts } from "./read/variables/inputs.ts";
 import { plainSecretWarnings } from "./read/variables/plainSecrets.ts";
 import { chooseImages } from "./review/images/choose.ts";
@@ -71,6 +72,7 @@ export class ComposeProject extends pulumi.ComponentResource {
 
     const declared = declareChildrenAsync(this, async () => {
       const project = await reading;
+      throwIfComposeProblems(await secretSizeProblems(project.model, variables));
       await refuseWrongExpectations(project.model, args);
       const warnings = [...project.warnings, ...(await plainSecretWarnings(variables))];
       for (const warning of warnings) void logWarning(warning, this);

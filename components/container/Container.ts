@@ -23,6 +23,7 @@ import { reportGoneHost } from "./declare/goneHost.ts";
 import { withImageCheck } from "./declare/imageCheck.ts";
 import { addressOf, hostPortsOf } from "./declare/outputs.ts";
 import { checkPlace, type Place } from "./declare/place.ts";
+import { refuseLargeTexts } from "./declare/processSize.ts";
 import type { Outcome } from "./declare/release.ts";
 import { declareContainer } from "./declare/resource.ts";
 import { keepVolumes, pullImage } from "./declare/volumes.ts";
@@ -192,6 +193,7 @@ async function declareSteps(
   announceStart: (container: docker.Container) => void,
 ) {
   await pullImage(context);
+  await refuseLargeTexts(context.component, context.inputs);
   const volumes = await keepVolumes(context, args, place);
   const wasDisconnected = await reconnect(context, args.restartOnReconnect);
   await warnIfPruned(context);

@@ -22,7 +22,7 @@ import {
   serviceEnvFiles,
 } from "./envFiles.ts";
 import { unsupportedKeys } from "./keys.ts";
-import { sizeProblems } from "./limits.ts";
+import { givenSizeProblems, sizeProblems } from "./limits.ts";
 import { parseModel } from "./parseModel.ts";
 import { type ServiceFiles, serviceFiles } from "./serviceFiles.ts";
 import { unsupportedValues } from "./values.ts";
@@ -116,6 +116,7 @@ export function readProject(
   if (source.projectName !== undefined) options.push(`--project-name=${source.projectName}`);
   const call: ComposeCall = { command, options, folder, variables: givenVariables };
   throwIfComposeProblems(variableProblems(call));
+  throwIfComposeProblems(givenSizeProblems(givenVariables));
   const variablePaths = envFiles.length > 0 ? envFiles : [join(folder, ".env")];
   const variableFiles = variablePaths.map((path): EnvFile => ({ key: "envFiles", path }));
   throwIfComposeProblems(envFileSizeProblems(variableFiles));

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { healthcheckProblem, healthProbe, secondsOf } from "../../container/args/healthProbes.ts";
+import { processSizeProblem } from "../../container/args/limits.ts";
 import {
   capabilitySet,
   type Mount,
@@ -55,6 +56,7 @@ export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
     numbersProblem(shape) ??
     stopGraceProblem(shape.stopGraceSec) ??
     healthcheckProblem(shape.healthcheck) ??
+    sizeProblem(shape) ??
     publishProblem(publish) ??
     mountProblem(mountsOf(shape)) ??
     dataNodeProblem(shape) ??
@@ -62,6 +64,19 @@ export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
     filesProblem("config", configs);
   return problem && `service ${serviceName}: ${problem}`;
 }
+
+const sizeProblem = ({
+  environment,
+  entrypoint,
+  command,
+  healthcheck,
+}: ResolvedServiceArgs): string | undefined =>
+  processSizeProblem({
+    environment,
+    entrypoint,
+    command,
+    healthcheck: healthcheck ? healthOf(healthcheck).Test : [],
+  });
 
 const numbersProblem = ({
   maxPerNode,

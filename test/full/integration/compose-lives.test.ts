@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { secret } from "@pulumi/pulumi";
 import { run } from "../../../components/internal/util/run.ts";
 import { naming } from "../../support/assertions.ts";
 import { type Deployment, makeDeployment } from "../../support/compose/deployment.ts";
@@ -157,6 +158,17 @@ describe("the life of a service, under Compose and under ComposeProject", functi
     const before = await shop.runs();
     shop.write({ services: services("local") });
     naming("max-file", "json-file")(await shop.failure());
+    assert.equal(await shop.runs(), before);
+  });
+
+  it("refuses a secret of 200 KB in the preview, and keeps the old container", async () => {
+    shop.write({ services: { db: { ...sleeper, environment: { KEY: "$BLOB" } } } });
+    shop.args = { variables: { BLOB: "small" } };
+    await shop.up();
+    const before = await shop.runs();
+    shop.args = { variables: { BLOB: secret("a".repeat(200_000)) } };
+    for (const verb of ["preview", "up"] as const)
+      naming("services.db.environment", "128 KiB", "BLOB")(await shop.failure(verb));
     assert.equal(await shop.runs(), before);
   });
 

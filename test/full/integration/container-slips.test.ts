@@ -8,7 +8,7 @@ import { naming } from "../../support/assertions.ts";
 import { IMAGES, makeRig, type Program, type Rig, released } from "../../support/container/rig.ts";
 import { version } from "../../support/container/steps.ts";
 
-describe("a container that gets a published port which is taken", function () {
+describe("a container that gets a published port which is taken, or a word that is too large", function () {
   this.timeout(300_000);
   let rig: Rig;
   let free: number;
@@ -51,6 +51,9 @@ describe("a container that gets a published port which is taken", function () {
       server.close();
     }
   });
+
+  it("keeps running if a word of its command has 128 KiB", () =>
+    isRefused({ args: { command: ["echo", "a".repeat(2 ** 17)] } }, "command", "128 KiB"));
 
   it("may widen the address of its own port", async () => {
     await rig.up({ args: publishing(taken, "0.0.0.0") });

@@ -43,6 +43,7 @@ const credentials = {
   clientCertificate: client.certificate,
   clientKey: client.key,
 };
+const LARGE = "hush".repeat(2 ** 15);
 const LONG = "sixteen-bytes-ab";
 
 /** A test case: invalid arguments, and the text that the error message must contain. */
@@ -247,6 +248,10 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ replicas: 0 }, "replica"],
     [{ publish: [{ port: 0, containerPort: 80 }] }, "65535"],
     [{ publish: [{ port: 80, containerPort: 80, mode: "ingress" }] }, "vip"],
+    [{ environment: { BLOB: LARGE } }, "128 KiB in BLOB"],
+    [{ command: ["echo", LARGE] }, "command"],
+    [{ entrypoint: [LARGE] }, "entrypoint"],
+    [{ healthcheck: LARGE }, "healthcheck"],
     [{ constraints: ["ssd"] }, '"ssd"'],
     [{ rollback: { failureAction: "rollback" } }, "rollback"],
     [{ stopGraceSec: -1 }, "-1"],

@@ -29,6 +29,7 @@ import {
   writeProject,
 } from "../../../support/compose/projects.ts";
 import { planOf } from "../../../support/compose/simulated.ts";
+import { HOST_KEY } from "../../../support/hosts/hostKey.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
 import { inputsOf, recordResources, resolved, settled, textOf } from "../../mocks.ts";
 
@@ -117,6 +118,19 @@ describe("ComposeProject", function () {
         withWeb({ environment: { KEY: "a".repeat(2 ** 17) } }),
         "services.web.environment",
         "KEY",
+      ],
+      "a word of 128 KiB in a command": [
+        withWeb({ command: ["echo", "a".repeat(2 ** 17)] }),
+        "services.web.command",
+        "128 KiB",
+      ],
+      "a word of 128 KiB in an entrypoint": [
+        withWeb({ entrypoint: ["a".repeat(2 ** 17)] }),
+        "services.web.entrypoint",
+      ],
+      "a health check of 128 KiB": [
+        withWeb({ healthcheck: { test: "a ".repeat(2 ** 16) } }),
+        "services.web.healthcheck",
       ],
       "a device that is neither a path nor a CDI name": [
         withWeb({ devices: ["gpu"] }),
@@ -622,7 +636,7 @@ describe("ComposeProject", function () {
       const file = writeProject(withWeb({ volumes }), { "site/index.html": "hello" });
       const connection = {
         host: "10.0.8.1",
-        hostKey: `ssh-ed25519 ${"AAAAC3NzaC1lZDI1NTE5AAAAI".padEnd(68, "B")}`,
+        hostKey: HOST_KEY,
       };
       const { seen, container } = await declared(
         file,

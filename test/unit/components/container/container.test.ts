@@ -1,13 +1,16 @@
 import assert from "node:assert/strict";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
+import { secret } from "@pulumi/pulumi";
+import { containerInputs } from "../../../../components/container/args/inputs.ts";
 import { anonymousVolumesToMount } from "../../../../components/container/args/mounts.ts";
 import { Container, type ContainerArgs } from "../../../../components/container/Container.ts";
 import { digestsOf } from "../../../../components/container/declare/changes.ts";
+import { refuseLargeTexts } from "../../../../components/container/declare/processSize.ts";
 import { adviceOnArguments } from "../../../../components/container/watch/advice.ts";
 import { startReport } from "../../../../components/container/watch/report.ts";
 import { timeLimitSec } from "../../../../components/container/watch/wait.ts";
-import { naming } from "../../../support/assertions.ts";
+import { messageOf, naming } from "../../../support/assertions.ts";
 import { inputsOf, type Registered, recordResources, refusalOf, resolved } from "../../mocks.ts";
 
 describe("Container's argument handling", () => {
@@ -34,6 +37,28 @@ describe("Container's argument handling", () => {
       assert.deepEqual((capabilities as { adds: string[] }).adds, adds);
     }
   });
+
+  const LARGE = "hush".repeat(2 ** 15);
+  for (const [named, args] of Object.entries<Partial<ContainerArgs>>({
+    BLOB: { environment: { BLOB: secret(LARGE) } },
+    command: { command: ["echo", secret(LARGE)] },
+    entrypoint: { entrypoint: secret([LARGE]) },
+    healthcheck: { healthcheck: LARGE },
+  })) {
+    it(`refuses 128 KiB in ${named}, and shows no value`, async () => {
+      const component = make({});
+      const inputs = containerInputs(component, {
+        containerName: "it",
+        image: "it",
+        network: "none",
+        ...args,
+      });
+      const message = await messageOf(refuseLargeTexts(component, inputs));
+      for (const value of [named, "128 KiB"]) naming(value)({ message });
+      assert.doesNotMatch(message, /hush/);
+      await resolved(component.containerId);
+    });
+  }
 
   it("allows time for all retries of the health check, unless healthTimeoutSec is set", async () => {
     const healthcheck = {
