@@ -11,21 +11,19 @@ export function writtenSettings(stack: string): Document {
   return parseDocument(existsSync(file) ? readFileSync(file, "utf8") : "");
 }
 
-/**
- * Matches unquoted YAML values that Pulumi silently converts: timestamps, and number formats such
- * as `010` or `1_000` that YAML 1.2 has dropped.
- */
-const CHANGED =
-  /^(\d{4}-\d\d?-\d\d?([Tt ][\d:.]+(Z|[-+][\d:]+)?)?|[-+]?(0b[01]+|0[\d_]+|\d[\d_]*_[\d_.]*|\.(inf|nan)))$/i;
+/** Matches timestamps, octal numbers such as `010`, and numbers that JSON cannot represent. */
+const CHANGED = /^(\d{4}-\d\d?-\d\d?([Tt ][\d:.]+(Z|[-+][\d:]+)?)?|[-+]?(0\d+|\.(inf|nan)))$/i;
 
-/** Matches what Pulumi reads as a number, once the underscores are removed. */
 const NUMBER = /^[-+]?(0x[\da-f]+|0o[0-7]+|0b[01]+|(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?)$/i;
+
+/** True if Pulumi reads a number, which includes formats that YAML 1.2 lacks, such as `1_000`. */
+const isNumber = (source: string): boolean =>
+  !source.startsWith("_") && NUMBER.test(source.replaceAll("_", ""));
 
 /** True if the text is a number or a boolean that has another spelling, as `8.0` has `8`. */
 function isRespelled(source: string): boolean {
   if (/^(True|TRUE|False|FALSE)$/.test(source)) return true;
-  const isNumber = !source.startsWith("_") && NUMBER.test(source.replaceAll("_", ""));
-  return isNumber && String(Number(source)) !== source;
+  return isNumber(source) && String(Number(source)) !== source;
 }
 
 /** Matches the path of a variable, whose value is a text even if the value looks like a number. */
@@ -51,10 +49,11 @@ export function changedValues(document: Document): ChangedValue[] {
       const keys = ancestors.filter(isPair).map(({ key }) => String(key));
       const setting = keys.slice(1).join(".");
       const fact = `${setting}: YAML reads ${source} as another value`;
+      const isOnlyPulumisNumber = isNumber(source) && typeof value.value === "string";
       if (VARIABLE.test(setting)) {
         if (CHANGED.test(source) || isRespelled(source))
           changed.push({ node, problem: `${fact}. Put the value in quotes: "${source}"` });
-      } else if (CHANGED.test(source) && tag === undefined) {
+      } else if (tag === undefined && (CHANGED.test(source) || isOnlyPulumisNumber)) {
         const advice = "Put the value in quotes, or write a decimal number without leading zeros";
         changed.push({ node, problem: `${fact}. ${advice}` });
       }
