@@ -22,6 +22,11 @@ import { refuseUsedNetworks } from "./operate/state/usedNetworks.ts";
  * own errors do not name the file.
  */
 const READ_SETTINGS = words("preview pre up update destroy down dn refresh watch config");
+/**
+ * Words of `pulumi stack` that rewrite the settings file with the values that Pulumi has read, after
+ * which `8.0` is `8` for good.
+ */
+const REWRITE_SETTINGS = words("init --create -c change-secrets-provider");
 /** Pulumi commands that change the state. A backup copy of the state is saved before they run. */
 const CHANGE_STATE = words(
   "up update destroy down dn refresh import cancel state rm remove delete rename",
@@ -98,6 +103,10 @@ await main(async () => {
   const name = stack?.split("/").at(-1) ?? "";
   if (isOtherProject(cwd)) return 0;
   if (given(READ_SETTINGS)) refuseBrokenSettings(name);
+  if (args.includes("stack") && given(REWRITE_SETTINGS)) {
+    const named = [name, ...args.map((each) => each.split(/[/=]/).at(-1))];
+    for (const each of environments()) if (named.includes(each)) refuseBrokenSettings(each);
+  }
   // Users change settings before the first `pulumi up`, but `pulumi config set` needs an existing
   // stack, so create the stack now.
   const setsConfig = args.includes("config") && given(SET) && environments().includes(name);

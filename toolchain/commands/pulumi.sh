@@ -18,7 +18,8 @@ fi
 # all three with lab/guard.js.
 for word; do
   case $word in
-  preview | pre | up | update | destroy | down | dn | refresh | watch | config | import | cancel | state | rm | remove | delete | rename)
+  preview | pre | up | update | destroy | down | dn | refresh | watch | config | import | cancel | state | rm | remove | delete | rename | \
+    init | --create | -c | change-secrets-provider)
     node "$root/lab/guard.js" "$@" || exit
     break
     ;;

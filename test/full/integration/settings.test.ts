@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { rmSync, truncateSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
 import { settingsOf } from "../../../lab/operate/state/environments.ts";
@@ -125,6 +125,26 @@ describe("the settings file parser, compared with the real Pulumi CLI", function
         [values, await read(content)],
         [{ labs: '["ports"]' }, { labs: '["ports"]' }],
       );
+    }
+  });
+
+  it("stops `npx pulumi` before Pulumi rewrites an unquoted 8.0 as 8", async () => {
+    const environment = uniqueName("test");
+    const own = settingsOf(environment);
+    const text = "config:\n  dockernet:app: {variables: {TAG: 8.0}}\n";
+    writeFileSync(own, text);
+    try {
+      for (const words of [
+        `stack init ${environment}`,
+        `stack select --create ${environment}`,
+        `config set --stack ${environment} probes false`,
+      ]) {
+        const command = run("npx", ["pulumi", ...words.split(" ")], { cwd: PROJECT, env });
+        await assert.rejects(command, /TAG.*"8\.0"/);
+        assert.equal(readFileSync(own, "utf8"), text);
+      }
+    } finally {
+      rmSync(own);
     }
   });
 
