@@ -9,6 +9,7 @@ import { checkSettings } from "../../../lab/operate/state/checkSettings.ts";
 import { parseSettingsFile } from "../../../lab/operate/state/settingsFile.ts";
 import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
+import { HOST_KEY } from "../../support/hosts/hostKey.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { type Registered, recordResources, refusalOf, resolved, settled } from "../mocks.ts";
 
@@ -76,7 +77,7 @@ describe("the URL of an archive", () => {
         [1, 2].map((n) => ({
           name: `h${n}`,
           address: `10.0.0.${n}`,
-          hostKey: "ssh-ed25519 AAAA",
+          hostKey: HOST_KEY,
           keyFile,
         })),
       ),

@@ -25,6 +25,7 @@ import { BUILDS } from "../../../../../index.ts";
 import { buildLabs } from "../../../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../../../stacks/settings/config.ts";
 import { publicAddressWarnings } from "../../../../../stacks/settings/publicAddresses.ts";
+import { HOST_KEY } from "../../../../support/hosts/hostKey.ts";
 import { scratchFolder } from "../../../../support/workshop.ts";
 import {
   inputsOf,
@@ -297,7 +298,7 @@ describe("the swarm lab on the user's own hosts", () => {
     const hosts = [1, 2].map((at) => ({
       name: `h${at}`,
       address: `10.0.0.${at}`,
-      hostKey: "ssh-ed25519 A",
+      hostKey: HOST_KEY,
       keyFile,
     }));
     const config = (publishAddress: string) =>
