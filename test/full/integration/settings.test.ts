@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { rmSync, truncateSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
 import { settingsOf } from "../../../lab/operate/state/environments.ts";
@@ -38,6 +38,11 @@ const WRITTEN = [
   "0b11",
   "0b2",
   "1e3",
+  "8.0",
+  "0X1f",
+  "-0x1",
+  "1_0e3",
+  "-0",
   "1e",
   "3.10",
   ".5",
@@ -102,6 +107,17 @@ describe("the settings file parser, compared with the real Pulumi CLI", function
     }
   });
 
+  it("refuses each variable that Pulumi would pass with another text", async () => {
+    const plain = WRITTEN.filter((value) => !/^(['"!~]|Null)/.test(value));
+    const fileWith = (values: readonly string[]): string =>
+      `config:\n  dockernet:app:\n    variables:\n${values.map((value, at) => `      V${at}: ${value}\n`).join("")}`;
+    const { variables } = JSON.parse((await read(fileWith(plain))).app ?? "");
+    const changed = plain.filter((value, at) => String(variables[`V${at}`]) !== value);
+    const isRefused = (value: string): boolean =>
+      parseSettingsFile("", Buffer.from(fileWith([value]))).problems.length > 0;
+    assert.deepEqual(plain.filter(isRefused), changed);
+  });
+
   it("reads CRLF and CR line endings, a byte order mark and UTF-16 as Pulumi does", async () => {
     for (const content of SAVED) {
       const { values } = parseSettingsFile("", Buffer.from(content as string));
@@ -109,6 +125,26 @@ describe("the settings file parser, compared with the real Pulumi CLI", function
         [values, await read(content)],
         [{ labs: '["ports"]' }, { labs: '["ports"]' }],
       );
+    }
+  });
+
+  it("stops `npx pulumi` before Pulumi rewrites an unquoted 8.0 as 8", async () => {
+    const environment = uniqueName("test");
+    const own = settingsOf(environment);
+    const text = "config:\n  dockernet:app: {variables: {TAG: 8.0}}\n";
+    writeFileSync(own, text);
+    try {
+      for (const words of [
+        `stack init ${environment}`,
+        `stack select --create ${environment}`,
+        `config set --stack ${environment} probes false`,
+      ]) {
+        const command = run("npx", ["pulumi", ...words.split(" ")], { cwd: PROJECT, env });
+        await assert.rejects(command, /TAG.*"8\.0"/);
+        assert.equal(readFileSync(own, "utf8"), text);
+      }
+    } finally {
+      rmSync(own);
     }
   });
 
