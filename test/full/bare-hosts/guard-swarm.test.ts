@@ -322,26 +322,22 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
     });
     after(() => up(swarm({}, {})));
 
-    async function exchange(leaver: string, roles: Record<string, "manager">, expected: string) {
-      const swarmId = () => on("h2", "docker info --format {{.Swarm.Cluster.ID}}");
+    async function exchange(leaver: string, stayer: string, names: string[], expected: string) {
+      const next = swarm({}, Object.fromEntries(names.map((name) => [name, "manager" as const])));
+      const swarmId = () => on(stayer, "docker info --format {{.Swarm.Cluster.ID}}");
       const before = await swarmId();
-      assert.ok((await nodes("h2")).includes(`${leaver} Ready Leader`));
-      await up(swarm({}, roles));
-      assert.deepEqual([await nodes("h2"), await swarmId()], [expected, before]);
-      assert.ok(!(await rules("h2")).includes(`${privateAddress(leaver)}/32`));
-      await unchanged({ stack }, swarm({}, roles));
+      assert.ok((await nodes(stayer)).includes(`${leaver} Ready Leader`));
+      await up(next);
+      assert.deepEqual([await nodes(stayer), await swarmId()], [expected, before]);
+      assert.ok(!(await rules(stayer)).includes(`${privateAddress(leaver)}/32`));
+      await unchanged({ stack }, next);
     }
 
     it("lets a new first manager join through the manager that stays", () =>
-      exchange("h1", { h3: "manager", h2: "manager" }, "h2 Ready Leader\nh3 Ready Reachable"));
+      exchange("h1", "h2", ["h3", "h2"], "h2 Ready Leader\nh3 Ready Reachable"));
 
-    it("promotes a new further manager", async () => {
-      await up(swarm({}, { h3: "manager", h2: "worker" }));
-      const roles = { h2: "manager", h1: "manager" } as const;
-      await up(swarm({}, { h3: "manager", h2: "manager" }));
-      await up(swarm({}, { h2: "manager", h3: "manager" }));
-      await exchange("h3", roles, "h1 Ready Reachable\nh2 Ready Leader");
-    });
+    it("promotes a new further manager", () =>
+      exchange("h2", "h3", ["h3", "h1"], "h1 Ready Reachable\nh3 Ready Leader"));
   });
 
   describe("with networks in the default pool that only the worker has", () => {
