@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
+import { readSource } from "../host/script/source.ts";
 import { withVerbs } from "../host/script/verbs.ts";
 import { framed } from "../internal/shell/frame.ts";
-import { readScript } from "../internal/shell/scriptText.ts";
 import { isCommand, type StoredResource } from "../internal/state/resource.ts";
 import { textToRerun, valuesOf } from "../internal/state/scriptRun.ts";
 import { hostAddress } from "../internal/util/cidr.ts";
@@ -96,7 +96,7 @@ const texts = new Map<URL, string>();
 async function printedBy(step: StoredResource, name: string): Promise<string> {
   const text = textToRerun(step);
   const isScript = (file: URL) =>
-    text.endsWith(cached(texts, file, () => withVerbs(readScript(file))));
+    text.endsWith(cached(texts, file, () => withVerbs(readSource(file))));
   if (COMPUTING.some(isScript)) return run("sh", ["-s", "--", "up"], { input: text });
   const [, answer] = ANSWERS.find(([file]) => isScript(file)) ?? [];
   const variables = valuesOf(step).map(({ variable, value }) => [variable, value]);

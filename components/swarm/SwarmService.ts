@@ -16,6 +16,7 @@ import { declaredNodes } from "./cluster/declaredNodes.ts";
 import type { SwarmCluster } from "./SwarmCluster.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./service/args.ts";
 import { constraintFor } from "./service/nodes.ts";
+import { secretsOfService } from "./service/secrets.ts";
 import {
   type ResolvedServiceArgs,
   type ServiceParts,
@@ -43,8 +44,8 @@ export interface ServiceOfClusterArgs extends Omit<SwarmServiceArgs, "manager" |
  *
  * All outputs are known once every task is ready. A task is ready when its health check passes or,
  * if there is no health check, when the task has stayed up for 3 seconds. If the service never
- * becomes ready, `pulumi up` fails with the last output of a task, and an update of the service is
- * rolled back.
+ * becomes ready, `pulumi up` fails with the last output of a task, in which secrets are masked, and
+ * an update of the service is rolled back.
  *
  * @example
  * ```ts
@@ -119,6 +120,7 @@ export class SwarmService extends pulumi.ComponentResource {
         spansHosts: true,
         timeoutSec: healthTimeoutSec + delaySec * MOST_TASKS + MARGIN_SEC,
         determinedBy: [],
+        masked: secretsOfService(args),
         expected: "[a-z0-9]{25}|spec [0-9]+",
       },
       childOptions(opts, { parent: this }),

@@ -1,8 +1,6 @@
-import { isUtf8 } from "node:buffer";
-import { readFileSync, statSync } from "node:fs";
-import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
+import { statSync } from "node:fs";
 import { envFileSizeProblem } from "../../container/args/limits.ts";
-import { quoteIfNeeded } from "../../internal/util/quote.ts";
+import { encodingProblem } from "../../internal/util/encoding.ts";
 import type { ComposeModel } from "../model/types.ts";
 import { type ComposeCall, composeConfigOrUndefined } from "./command.ts";
 import { pathsContaining } from "./searchModel.ts";
@@ -48,17 +46,7 @@ export const garbledValueWarning = (path: string): string =>
 
 export const encodingProblems = (files: readonly EnvFile[]): string[] =>
   files.flatMap(({ key, path }) => {
-    const encoding = otherEncodingOf(path);
-    if (encoding === undefined) return [];
-    return (
-      `${key}: ${path} is not UTF-8, and looks like ${encoding}. Save the file as UTF-8. ` +
-      `This command prints the converted text: iconv -f ${encoding} -t UTF-8 ${quoteIfNeeded(path)}`
-    );
+    const isFile = statSync(path, { throwIfNoEntry: false })?.isFile();
+    const problem = isFile ? encodingProblem(path) : undefined;
+    return problem === undefined ? [] : `${key}: ${problem}`;
   });
-
-function otherEncodingOf(path: string): string | undefined {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return undefined;
-  const bytes = readFileSync(path);
-  if (isUtf8(bytes)) return undefined;
-  return getBOMEncoding(bytes)?.startsWith("utf-16") ? "UTF-16" : "Windows-1252";
-}

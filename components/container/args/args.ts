@@ -134,6 +134,11 @@ export interface ContainerArgs extends Limits {
    */
   readonly mountedSecrets?: readonly string[];
   /**
+   * The secret texts of the container's Compose project, to hide wherever the container has them.
+   * @internal
+   */
+  readonly projectSecrets?: readonly string[];
+  /**
    * Labels that a new container gets, and whose change replaces no container.
    * @internal
    */

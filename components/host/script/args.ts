@@ -10,13 +10,13 @@ export interface HostScriptArgs {
   /**
    * A .sh file that defines the functions `check`, `up` and `down`, and optionally `holds` to
    * detect drift: a path, which may be relative to the program's folder, or a file URL. The file
-   * may include other files with `. ./FILE`.
+   * may include other files with a line `. ./FILE`. CRLF line ends become LF.
    */
   readonly script: string | URL;
   /**
    * Shell variables to set for the script. The variables become part of the script's text, so one
-   * secret variable makes the whole text secret in the Pulumi state. Drift messages mask the values
-   * of secret variables.
+   * secret variable makes the whole text secret in the Pulumi state. Secret values are masked in the
+   * messages of the script's functions, unless the script encodes them.
    * @default - none
    */
   readonly variables?: Readonly<Record<string, pulumi.Input<string>>>;
@@ -63,11 +63,17 @@ export interface HostScriptArgs {
   readonly timeoutSec?: number;
   /**
    * True if the script's output is secret. Secret output is encrypted in the Pulumi state, hidden
-   * while the script runs, and masked in drift messages. The error of a failed script still shows
-   * the output, and a remote host keeps the output in `/run`, readable only by the script's user.
+   * while the script runs, and masked in messages once `up` has printed it. A remote host keeps the
+   * output in `/run`, readable only by the script's user.
    * @default false
    */
   readonly secretOutput?: boolean;
+  /**
+   * The texts to mask in the script's messages, for secrets that are only a part of a variable.
+   * @default - the values of the secret variables of a user's script
+   * @internal
+   */
+  readonly masked?: Promise<readonly string[]> | readonly string[];
   /**
    * True to pass the output of the previous `up` to the next `up`, in the variable
    * PULUMI_COMMAND_STDOUT. Use this only for a script on the workstation, because most SSH servers

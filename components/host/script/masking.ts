@@ -1,12 +1,15 @@
 import * as pulumi from "@pulumi/pulumi";
+import { secretIf } from "../../internal/pulumi/gated.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { SecretsRecord } from "../../internal/state/records/script.ts";
+import { MaskedRecord, SecretsRecord } from "../../internal/state/records/script.ts";
 import { LAST_OUTPUT, type ScriptRun, valuesOf } from "../../internal/state/scriptRun.ts";
 import { maskParts, partsOf } from "../../internal/util/mask.ts";
 import type { Variables } from "../access/lastRun.ts";
+import type { HostScriptArgs } from "./args.ts";
 
-// Masks secrets in the messages of drift probes. Pulumi's own masking is not enough: it covers only
-// the secrets in the stack's configuration, and only where a message contains the whole secret.
+// Masks secrets in the messages of drift probes, and tells mask.sh what to mask in the other verbs.
+// Pulumi's own masking is not enough: it covers only the secrets in the stack's configuration, and
+// only where a message contains the whole secret.
 
 export interface ProbeValues {
   readonly secrets: readonly string[];
@@ -43,6 +46,31 @@ async function secretNamesOf(
   const names = (await Promise.all(perVariable)).flat();
   if (secretOutput) names.push(LAST_OUTPUT);
   return names.sort();
+}
+
+/** Returns the variable with the texts to mask on the host: `chosen`, or else the secret variables. */
+export function maskedTextsVariable(
+  variables: Variables,
+  chosen: HostScriptArgs["masked"],
+  lastRun: Promise<ScriptRun | undefined>,
+): Variables {
+  const texts = lastRun.then(async (last) => {
+    const wanted = (await chosen) ?? (await partsOfSecrets(variables));
+    // As in secretNamesOf, a text stays masked while a variable has the text.
+    const values = (await valueIfKnown(Object.values(variables))) ?? [];
+    const former = MaskedRecord.read(last)?.texts ?? [];
+    const kept = former.filter((text) => values.some((value) => String(value).includes(text)));
+    const lines = [...wanted, ...kept].flatMap((text) => text.split(/[\n\0]/)).filter(Boolean);
+    return secretIf(lines.length > 0, [...new Set(lines)].sort());
+  });
+  return MaskedRecord.write({ texts: pulumi.output(texts) });
+}
+
+async function partsOfSecrets(variables: Variables): Promise<string[]> {
+  const perVariable = Object.values(variables).map(async (variable) =>
+    (await isSecretNow(variable)) ? partsOf(String((await valueIfKnown(variable)) ?? "")) : [],
+  );
+  return (await Promise.all(perVariable)).flat();
 }
 
 /**

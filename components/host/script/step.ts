@@ -1,16 +1,13 @@
 import { pathToFileURL } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
+import { checked } from "../../internal/pulumi/checked.ts";
 import { withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import {
-  assignments,
-  LOCAL_PREAMBLE,
-  readScript,
-  withoutComments,
-} from "../../internal/shell/scriptText.ts";
+import { assignments, LOCAL_PREAMBLE, withoutComments } from "../../internal/shell/scriptText.ts";
 import { ManagerRecord, StepIdRecord } from "../../internal/state/records/script.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
+import { mapValues } from "../../internal/util/objects.ts";
 import { lastRunOf, resourceNameOf, type Variables } from "../access/lastRun.ts";
 import {
   type Holder,
@@ -21,8 +18,9 @@ import {
 } from "../access/vm.ts";
 import { type Host, isGone } from "../machines/host.ts";
 import type { HostScriptArgs } from "./args.ts";
-import { withSecretNames } from "./masking.ts";
+import { maskedTextsVariable, withSecretNames } from "./masking.ts";
 import { receiptVariables, shortHash } from "./receipt.ts";
+import { isOwnScript, readSource } from "./source.ts";
 import { withVerbs } from "./verbs.ts";
 
 const LOCAL: Host = { kind: "local" };
@@ -72,7 +70,13 @@ export function describeStep(
     ...managerVariables(args, host),
     ...builtInVariables(name, script, args.expected),
   };
-  const variables = withSecretNames(given, args.secretOutput === true, lastRun);
+  // Our own scripts print no secret, and their advice needs the addresses that count as secrets only
+  // because they come from a step with a secret.
+  const masked = args.masked ?? (isOwnScript(script) ? [] : undefined);
+  const variables = {
+    ...withSecretNames(checkedVariables(name, given, parent), args.secretOutput === true, lastRun),
+    ...maskedTextsVariable(given, masked, lastRun),
+  };
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
   const code = `${preamble}${withVerbs(text)}`;
   const keepsReceipt = !retainOnDelete && hasObjectOnHost(args, text);
@@ -123,9 +127,30 @@ function managerVariables(args: HostScriptArgs, host: Host): Variables {
   return identity !== undefined && livesOnCluster(args) ? ManagerRecord.write({ identity }) : {};
 }
 
+/** A wrong name would turn the assignment into a command, whose error shows the value. */
+function checkedVariables(
+  script: string,
+  variables: Variables,
+  parent?: pulumi.Resource,
+): Variables {
+  return mapValues(variables, (value, name) => {
+    const subject = `the variable ${JSON.stringify(name)} of ${script}`;
+    if (!/^[A-Za-z_]\w*$/.test(name))
+      throw refusal(
+        `${subject}: expected a name of letters, digits and _, with no digit first`,
+        parent,
+      );
+    return checked(parent, value, (text) =>
+      typeof text === "string" && !text.includes("\0")
+        ? undefined
+        : `${subject}: expected a string without NUL. Encode binary data, as with base64`,
+    );
+  });
+}
+
 function readOrRefuse(name: string, script: URL, parent: pulumi.Resource | undefined): string {
   try {
-    return readScript(script);
+    return readSource(script);
   } catch (error) {
     throw refusal(`cannot read the script of ${name}: ${(error as Error).message}`, parent);
   }
@@ -158,5 +183,5 @@ const builtInVariables = (name: string, script: URL, expected: string | undefine
  */
 export function hasProbe(script: string): boolean {
   const code = withoutComments(script);
-  return /^holds *\(\)/m.test(code) && /\b(drifted|lost) /.test(code);
+  return /^[ \t]*holds[ \t]*\(/m.test(code) && /\b(drifted|lost)[ \t]/.test(code);
 }

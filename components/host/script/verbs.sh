@@ -27,6 +27,7 @@
 . ../../internal/shell/path.sh
 . ./lock.sh
 . ./machine.sh
+. ./mask.sh
 . ./receipt.sh
 
 # dockernet_main VERB [REPAIRS]
@@ -153,9 +154,10 @@ dockernet_check_output() {
   dockernet_wrong=$(grep -Evx -e "$EXPECTED" "$dockernet_scratch/out") || [ "$?" -eq 1 ] || return 1
   [ -s "$dockernet_scratch/out" ] || dockernet_wrong=nothing
   [ -n "$dockernet_wrong" ] || return 0
-  dockernet_wrong=$(echo "$dockernet_wrong" | head -n 1 | cut -c 1-80)
+  dockernet_wrong=$(echo "$dockernet_wrong" | head -n 1 | dockernet_mask | cut -c 1-80)
   echo "the script printed what was not expected: $dockernet_wrong" >&2
-  : >"$dockernet_scratch/out" # The rest may be secret.
+  # The rest may be secret. The masking still needs an output that is known to be secret.
+  dockernet_has_secret_output || : >"$dockernet_scratch/out"
   return 1
 }
 
@@ -167,7 +169,7 @@ dockernet_report_success() {
   else
     dockernet_note_result "$dockernet_scratch/out"
   fi
-  dockernet_print_folded "$dockernet_scratch/err" >&2 || :
+  dockernet_print_messages "$dockernet_scratch/err" >&2 || :
   if [ "$1" != down ]; then dockernet_print_framed "$dockernet_scratch/out"; fi
 }
 
@@ -176,8 +178,14 @@ dockernet_report_failure() {
     echo "${STEP:-the script}: a command failed without a message, exit code $dockernet_exit_code" \
       >"$dockernet_scratch/err"
   fi
-  dockernet_print_folded "$dockernet_scratch/err" >&2 || :
-  dockernet_print_folded "$dockernet_scratch/out" || :
+  dockernet_print_messages "$dockernet_scratch/err" >&2 || :
+  dockernet_has_secret_output || dockernet_print_messages "$dockernet_scratch/out" || :
+}
+
+# dockernet_print_messages FILE: masking comes first, because a fold could split a secret.
+dockernet_print_messages() {
+  [ -s "$1" ] || return 0
+  dockernet_mask <"$1" | dockernet_print_folded -
 }
 
 dockernet_run_probe() {

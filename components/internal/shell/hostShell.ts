@@ -8,7 +8,7 @@ import { readScript } from "./scriptText.ts";
 // scripts of Pulumi resources take another route: the command provider runs those scripts.
 
 const PREAMBLE = [new URL("path.sh", import.meta.url), new URL("frame.sh", import.meta.url)]
-  .map(readScript)
+  .map((script) => readScript(script))
   .join("");
 /** The exit code with which ssh reports its own failure, not the remote command's (ssh(1)). */
 export const SSH_FAILED = 255;

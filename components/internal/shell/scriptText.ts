@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { quote } from "../util/quote.ts";
 
 /** Matches a line that includes another shell file. */
-const INCLUDE = /^\. (\.{1,2}\/\S+)$/gm;
+const INCLUDE = /^\. (\.{1,2}\/\S+)[ \t]*$/gm;
 /** Tells ShellCheck a file's folder. Without this line, a moved file leaves a script's text alone. */
 const SOURCE_PATH = /^# shellcheck source-path=.*\n/;
 
@@ -12,12 +12,25 @@ const SOURCE_PATH = /^# shellcheck source-path=.*\n/;
  */
 const ECHO = `echo() { printf '%s\\n' "$*"; }\n`;
 
-function included(script: URL, seen = new Set<string>()): string {
+export interface ScriptReader {
+  read(file: URL): string;
+  /** True if the line that ends at `lineEnd` is part of a here-document or of quoted text. */
+  isInText(text: string, lineEnd: number): boolean;
+}
+
+const OWN_FILES: ScriptReader = {
+  read: (file) => readFileSync(file, "utf8").replace(SOURCE_PATH, ""),
+  isInText: () => false,
+};
+
+function included(script: URL, reader: ScriptReader, seen = new Set<string>()): string {
   if (seen.has(script.href)) return "";
   seen.add(script.href);
-  return readFileSync(script, "utf8")
-    .replace(SOURCE_PATH, "")
-    .replaceAll(INCLUDE, (_, path: string) => included(new URL(path, script), seen).trimEnd());
+  const text = reader.read(script);
+  return text.replaceAll(INCLUDE, (line, path: string, at: number) => {
+    if (reader.isInText(text, at + line.length)) return line;
+    return included(new URL(path, script), reader, seen).trimEnd();
+  });
 }
 
 /**
@@ -25,7 +38,8 @@ function included(script: URL, seen = new Set<string>()): string {
  * `. ./FILE` is replaced with the contents of FILE, whose path is relative to the including file. A
  * file is included at most once.
  */
-export const readScript = (script: URL): string => ECHO + included(script);
+export const readScript = (script: URL, reader: ScriptReader = OWN_FILES): string =>
+  ECHO + included(script, reader);
 
 /**
  * Matches an empty line or a comment line. Also matches a whole here-document, so that its lines
@@ -33,12 +47,16 @@ export const readScript = (script: URL): string => ECHO + included(script);
  */
 const COMMENT = /<<'?(\w+)'?.*\n[\s\S]*?^\1$|^[ \t]*(#.*)?\n/gm;
 
-/** Removes the empty lines and comment lines of a script. Comments after code are kept. */
+/**
+ * Removes the empty lines and comment lines of a script. Comments after code are kept. This would
+ * damage quoted text and most kinds of here-document, so never send a user's script through it.
+ */
 export const withoutComments = (script: string): string =>
   script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
 
 /** Reads a .sh file without its comments, for a script that the Pulumi state stores many times. */
-export const readScriptWithoutComments = (script: URL): string => withoutComments(included(script));
+export const readScriptWithoutComments = (script: URL): string =>
+  withoutComments(included(script, OWN_FILES));
 
 /**
  * Shell code that is prepended to every script that runs on the workstation, which may lack GNU's

@@ -2,7 +2,7 @@ import type { types } from "@pulumi/command";
 import type { Unwrap } from "@pulumi/pulumi";
 import { recordedOutput } from "../shell/frame.ts";
 import { assignments } from "../shell/scriptText.ts";
-import { SecretsRecord } from "./records/script.ts";
+import { MaskedRecord, SecretsRecord } from "./records/script.ts";
 import type { StoredResource, Values } from "./resource.ts";
 import { asSecret, hasSecret, revealed } from "./secrets.ts";
 import { scriptOf, scriptVariablesOf } from "./variables.ts";
@@ -79,8 +79,9 @@ export interface RecordedValue {
 
 export function valuesOf(run: StoredResource): RecordedValue[] {
   const secrets = SecretsRecord.read(run)?.names;
+  const aboutSecrets = [...SecretsRecord.variables("names"), ...MaskedRecord.variables("texts")];
   return Object.entries(scriptVariablesOf(run) ?? {})
-    .filter(([variable]) => !SecretsRecord.variables("names").includes(variable))
+    .filter(([variable]) => !aboutSecrets.includes(variable))
     .map(([variable, value]) => ({ variable, value, wasSecret: secrets?.includes(variable) }));
 }
 

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
 import { local } from "@pulumi/command";
 import { type CustomResourceOptions, secret } from "@pulumi/pulumi";
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
@@ -13,6 +14,7 @@ import { run } from "../../../components/internal/util/run.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually, messageOf } from "../../support/assertions.ts";
+import { released } from "../../support/container/rig.ts";
 import { previewChanges } from "../../support/environment/drift.ts";
 import { type SshServer, startSshServer } from "../../support/hosts/sshServer.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
@@ -189,6 +191,57 @@ describe("HostScript, run locally and over SSH", function () {
       [await both("ls", one), await journalled()],
       [undefined, ["up one", "down one"]],
     );
+    await stack.destroy();
+  });
+
+  it("gives a script of 1.5.0 its whole here-document in an update, without `down`", async () => {
+    const script = join(work, "document.sh");
+    const text = "#!/bin/sh\n\n# note\ntrue";
+    const up = `up() {\necho up >>"$JOURNAL"\ncat >"$FILE" << 'EOF'\n${text}\nEOF\n}`;
+    writeFileSync(
+      script,
+      `check() { :; }\ndown() { echo down >>"$JOURNAL"; rm "$FILE"; }\n${up}\n`,
+    );
+    const madeWith =
+      (Script: typeof HostScript): PulumiFn =>
+      async () => {
+        const args = {
+          script: pathToFileURL(script),
+          variables: { FILE: one, JOURNAL: journal },
+          identity: ["FILE"],
+        };
+        new Script("here", args);
+        new Script("there", { ...args, host: { kind: "ssh", connection: server.connection } });
+      };
+    await stack.up({ program: madeWith((await released("883979ca")).HostScript) });
+    assert.equal(await both("cat", one), "true");
+    await stack.up({ program: madeWith(HostScript) });
+    assert.deepEqual([await both("cat", one), await journalled()], [text, ["up", "up"]]);
+    await unchanged({ stack }, { program: madeWith(HostScript) });
+    await stack.destroy();
+    await journalled();
+  });
+
+  it("keeps a generated secret out of the error and the state, and refuses a NUL in the preview", async () => {
+    const script = join(work, "talkative.sh");
+    const up = 'up() { echo "login $KEY" >&2; [ "$END" = well ] || { echo "$KEY"; false; }; }';
+    writeFileSync(script, `check() { :; }\ndown() { :; }\n${up}\n`);
+    const talkative =
+      (END: string, key = password): PulumiFn =>
+      async () => {
+        const args = { script, variables: { KEY: secret(key), END } };
+        new HostScript("here", args);
+        new HostScript("there", { ...args, host: { kind: "ssh", connection: server.connection } });
+      };
+    const refusal = await messageOf(stack.preview({ program: talkative("well", `${password}\0`) }));
+    assert.match(refusal, /"KEY".*NUL/);
+    const error = await failure(talkative("badly"));
+    assert.match(error, /login \[secret\]/);
+    const { stdout } = await stack.up({ program: talkative("well") });
+    await unchanged({ stack }, { program: talkative("well") });
+    const state = readFileSync(join(work, ".pulumi", "stacks", "host-script", "test.json"), "utf8");
+    const leak = new RegExp(`.{0,80}${password}`, "g");
+    for (const text of [refusal, error, stdout, state]) assert.equal(text.match(leak), null);
     await stack.destroy();
   });
 

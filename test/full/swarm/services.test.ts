@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { secret } from "@pulumi/pulumi";
 import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
+import { messageOf } from "../../support/assertions.ts";
 import type { Environment } from "../../support/environment/environment.ts";
 import { NODES, runOn } from "../../support/environment/onNode.ts";
 import { sharedEnvironment } from "../../support/environment/swarm.ts";
@@ -72,6 +74,25 @@ describe("services on the swarm lab", function () {
         "short",
       );
       assert.match(done, /^Complete /);
+    } finally {
+      await own.remove();
+    }
+  });
+
+  it("masks the secrets that a failed task has logged, and shows its plain variables", async () => {
+    const own = await serviceStack("talkative");
+    try {
+      const message = await messageOf(
+        own.up({
+          command: ["sh", "-c", `echo login $MODE $A $(cat /run/secrets/key) ${SECRET}; exit 1`],
+          environment: { MODE: "production", A: secret(SECRET) },
+          secrets: [{ name: "key", content: "from-a-file\n" }],
+          job: true,
+        }),
+      );
+      assert.match(message, /^login production \[secret\] \[secret\] \[secret\]$/m);
+      for (const text of [message, await own.state()])
+        assert.ok(!text.includes(SECRET) && !text.includes("from-a-file"), text);
     } finally {
       await own.remove();
     }

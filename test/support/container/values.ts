@@ -35,6 +35,7 @@ type OfCompose =
   | "life"
   | "advice"
   | "mountedSecrets"
+  | "projectSecrets"
   | "creationLabels"
   | "keptVolumeNotice"
   | "providerInputs"

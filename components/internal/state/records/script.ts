@@ -28,6 +28,9 @@ export function formerOwnerOf(
 /** The state has all variables in one text, and so cannot show which variables are secret. */
 export const SecretsRecord = defineRecord({ fields: { names: list("dockernet_secrets", " ") } });
 
+/** The texts that mask.sh masks in the messages of a script. */
+export const MaskedRecord = defineRecord({ fields: { texts: list("dockernet_masked", "\n") } });
+
 /** receipt.sh describes these variables. */
 export const ReceiptRecord = defineRecord({
   fields: {

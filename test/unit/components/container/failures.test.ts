@@ -18,7 +18,7 @@ describe("the output of a failed container", () => {
   ];
   for (const [variable, printed, shown] of CASES) {
     it(`is "${shown}" with the secret variable ${JSON.stringify(variable)}`, async () => {
-      const secrets = await secretsOf({ image: "", envs: [pulumi.secret(variable)] }, {});
+      const secrets = await secretsOf({ envs: [pulumi.secret(variable)] }, {});
       assert.equal(lastLines(printed, secrets), shown);
     });
   }
@@ -26,7 +26,7 @@ describe("the output of a failed container", () => {
   it("has secret files and secret words of the command masked, but no plain variable", async () => {
     const uploads = [{ file: "/key", content: "uploaded\n" }];
     const secrets = await secretsOf(
-      { image: "", envs: [pulumi.output("MODE=production")], uploads },
+      { envs: [pulumi.output("MODE=production")], uploads },
       { command: ["server", pulumi.secret("argument")], mountedSecrets: ["mounted\n"] },
     );
     assert.equal(

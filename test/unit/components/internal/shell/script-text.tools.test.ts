@@ -15,7 +15,11 @@ import { pathToFileURL } from "node:url";
 import { hasProbe } from "../../../../../components/host/script/step.ts";
 import { withVerbs } from "../../../../../components/host/script/verbs.ts";
 import { shellScript } from "../../../../../components/internal/shell/facts.ts";
-import { assignments, readScript } from "../../../../../components/internal/shell/scriptText.ts";
+import {
+  assignments,
+  readScript,
+  withoutComments,
+} from "../../../../../components/internal/shell/scriptText.ts";
 import { PROJECT } from "../../../../../toolchain/environment.ts";
 import { fakePrograms } from "../../../fakes.ts";
 
@@ -117,7 +121,7 @@ describe("shell scripts, as assembled for a host", () => {
     };
     for (const each of scripts) {
       const text = readScript(urlOf(each));
-      const sent = withVerbs(text);
+      const sent = withVerbs(withoutComments(text));
       assert.ok(sent.length < 0.9 * (text.length + readScript(urlOf(VERBS)).length), each);
       assert.ok(
         minified(sent) === minified(`${text}\n${readScript(urlOf(VERBS)).slice(ECHO.length)}`),
