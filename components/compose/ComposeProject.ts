@@ -32,7 +32,8 @@ export type { ComposeContainer, ComposeExpectation, ComposeProjectArgs };
  * The project mounts the named volumes that `docker compose` has created, and a destroy keeps those
  * volumes. On `hosts` or a {@link RemoteEngine}, images are built on the remote engine, and files
  * that services mount from the project's folder are copied to the remote host. The values of
- * `environment` and the contents of secrets and configs are encrypted in Pulumi's state.
+ * `environment` and the contents of secrets and configs are encrypted in Pulumi's state, and so is
+ * a key such as `command` that repeats them.
  *
  * The outputs of a service are known once its container is ready. `up` ends with the checks of
  * `expect`.

@@ -99,6 +99,7 @@ export function containerArgs(
     ...lifecycle,
     advice: adviceFor(project.model, name),
     mountedSecrets: project.files.get(name)?.mounted.flatMap(({ content }) => content ?? []),
+    projectSecrets: project.secrets,
 
     network: networks[0]?.name ?? namespaceMode(service.network_mode, resources) ?? "none",
     hostname: service.hostname,

@@ -1,10 +1,11 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { containsAny } from "../../container/args/secrets.ts";
 import { Container } from "../../container/Container.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
-import { gated, gatedExceptInPreview } from "../../internal/pulumi/gated.ts";
+import { gated, gatedExceptInPreview, secretIf } from "../../internal/pulumi/gated.ts";
 import { asImageId } from "../../internal/pulumi/imageIds.ts";
 import { labelList } from "../../internal/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
@@ -150,7 +151,14 @@ export class ProjectResources {
     // Ignore changes to the volume's settings, because the engine leaves an existing volume
     // unchanged. The preflight checks have already compared the driver and its options.
     const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
-    const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
+    // The options of a network share may have its password.
+    const isSecret = containsAny(Object.values(driverOpts ?? {}), this.plan.project.secrets);
+    const args = {
+      name,
+      driver,
+      driverOpts: secretIf(isSecret, driverOpts),
+      labels: labels && labelList(labels),
+    };
     const connection = this.connected.connectionTo(host);
     const options = replacedWithVm(this.component, this.optionsOn(connection));
     const volume = new docker.Volume(resource, args, { ...options, ...keep });

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { containsAny } from "../../container/args/secrets.ts";
 import type { SshHost } from "../../host/machines/host.ts";
 import { ImageCopy } from "../../image/ImageCopy.ts";
 import { ServiceImage } from "../../image/ServiceImage.ts";
@@ -36,8 +37,9 @@ export function projectImages(
     if (hasMark(service.declared.image))
       return { imageId: asImageId(pulumi.output(unknown as string)), isKept: async () => false };
     const connection = connected.connectionTo(service.site.host);
-    const image = images.get(service.name);
-    if (!image) throw new Error(`no image has been chosen for ${service.name}`);
+    const chosen = images.get(service.name);
+    if (!chosen) throw new Error(`no image has been chosen for ${service.name}`);
+    const image = withSecrecy(chosen, connected.plan.project.secrets);
     const own = { parent: component, dependsOn };
     const resourceOnSite = `${name}-${image.name}${hostSuffix(service.site.host)}`;
     const { copiesImages, ssh } = connection;
@@ -58,6 +60,14 @@ export function projectImages(
     idOf: (service) => imageOf(service).imageId,
     isKept: (service) => imageOf(service).isKept(),
   };
+}
+
+function withSecrecy(image: ChosenImage, secrets: readonly string[]): ChosenImage {
+  const { source } = image;
+  if ("reference" in source) return image;
+  const { buildArgs, providerInputs } = source;
+  const values = [buildArgs, providerInputs?.label].flatMap((each) => Object.values(each ?? {}));
+  return { ...image, source: { ...source, hasSecret: containsAny(values, secrets) } };
 }
 
 function copyImage(

@@ -38,6 +38,7 @@ import {
   rejectedMarkProblems,
   variableProblems,
 } from "./variables/marks.ts";
+import { secretsOfProject } from "./variables/secrets.ts";
 
 const MAX_SHOWN_PROBLEMS = 1000;
 
@@ -89,6 +90,8 @@ export interface Project {
   readonly files: ReadonlyMap<string, ServiceFiles>;
   /** The bind mounts under the key `volumes` of each such service, keyed by service name. */
   readonly binds: ReadonlyMap<string, readonly Bind[]>;
+  /** The texts that are secret wherever the project has them. */
+  readonly secrets: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -150,6 +153,12 @@ export function readProject(
     isNamed: source.projectName !== undefined,
     files: new Map(ofServices),
     binds: readBinds(call, model),
+    secrets: secretsOfProject(
+      call,
+      files,
+      model,
+      ofServices.map(([, each]) => each),
+    ),
     warnings: [
       ...warnings.filter((warning) => !isAboutUnsetVariable(warning)),
       ...(source.allowUnsetVariables ? unsetVariableWarnings(unset) : []),

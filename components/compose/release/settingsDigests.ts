@@ -19,6 +19,7 @@ const KEEPING_ARGUMENTS = [
   "life",
   "memory",
   "mountedSecrets",
+  "projectSecrets",
   "restart",
   "restartRetries",
   "stayUpSec",

@@ -7,6 +7,7 @@ import { isFromEarlierRelease, replacementProblem, warnIfLacksKill } from "../co
 import { completeInputs } from "../watch/completion.ts";
 import type { FormerRun } from "../watch/stopped.ts";
 import { type ChangeDetection, MISREAD_INPUTS } from "./changes.ts";
+import { concealedInputs } from "./concealment.ts";
 import { type ContainerContext, warnIfRenamed } from "./context.ts";
 import { containerOptions } from "./options.ts";
 import { takenPortProblem } from "./takenPorts.ts";
@@ -37,12 +38,16 @@ export async function declareContainer(
     (await takenPortProblem(context));
   const refusal = veto(`${name} can be created`, problem);
 
-  const options = optionsOf(context, volumes, takeOver);
+  const concealed = await concealedInputs(inputs, args);
+  // The option also encrypts the outputs that the state already has for an unchanged container.
+  const options = pulumi.mergeOptions(optionsOf(context, volumes, takeOver), {
+    additionalSecretOutputs: Object.keys(concealed),
+  });
   const completion = completeInputs(context, { args, volumes, former, isUpgrade, refusal });
   const container = withFinalTransformation(
     component,
     completion.transformation,
-    () => new docker.Container(name, inputs, options),
+    () => new docker.Container(name, { ...inputs, ...concealed }, options),
   );
 
   const { unlabelled, isTakenOver } = await completion.findings();

@@ -53,6 +53,11 @@ export interface BuiltImage {
    * @internal
    */
   readonly providerInputs?: Partial<pulumi.Unwrap<docker.types.input.RemoteImageBuild>>;
+  /**
+   * True if a build input, such as an argument, has a secret of the image's Compose project.
+   * @internal
+   */
+  readonly hasSecret?: boolean;
 }
 
 /** Returns the tag of a built image, which is a hash of the build context and the build options. */

@@ -2,6 +2,7 @@ import { join, relative } from "node:path";
 import * as docker from "@pulumi/docker";
 import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
+import { secretIf } from "../../internal/pulumi/gated.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { isOnOtherEngine } from "../../internal/pulumi/otherEngine.ts";
 import {
@@ -33,7 +34,7 @@ export function declareBuiltImage(
   const { context, dockerfile, cleanUp } = buildPaths(component, source, isLegacyBuilder);
   const args: docker.RemoteImageArgs = {
     name: imageName,
-    build: {
+    build: secretIf(source.hasSecret, {
       context,
       dockerfile,
       target,
@@ -47,7 +48,7 @@ export function declareBuiltImage(
       ...(isLegacyBuilder && { labels: source.providerInputs?.label }),
       ...withoutAttestation(component),
       ...(isLegacyBuilder && { useLegacyBuilder: true }),
-    },
+    }),
     triggers: isLegacyBuilder
       ? rebuildTrigger(component, source, imageName).then((more) => ({ context: tag, ...more }))
       : { context: tag },

@@ -21,6 +21,7 @@ import {
 } from "../../support/compose/edits.ts";
 import { itPullsPrivateImages } from "../../support/compose/pulls.ts";
 import { itReleasesInTurn } from "../../support/compose/releases.ts";
+import { released } from "../../support/container/rig.ts";
 import { makeEnvironment } from "../../support/environment/environment.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { uniqueName, workshop } from "../../support/workshop.ts";
@@ -137,6 +138,40 @@ describe("later deploys of a Compose project on the local engine", function () {
     shop.args = { hostFolder };
     await shop.up();
     assert.equal(await shop.exec("db", "cat /data/rows"), "row");
+  });
+
+  it("keeps the containers of 1.5.0 that have a password in other keys, and hides a new password in all keys", async () => {
+    const db = {
+      ...running("sleep 9999 # $VALUE"),
+      healthcheck: { test: "true $VALUE", interval: "1s" },
+      labels: { auth: "$VALUE" },
+    };
+    const services = { db, web: { ...sleeper, environment: { URL: "db://me:$VALUE@db" } } };
+    const statePath = join(shop.programFolder, ".pulumi", "stacks", "compose", `${shop.name}.json`);
+    shop.write({ services }, { ".env": "VALUE=first-password\n" });
+    const { components } = shop;
+    shop.components = await released("883979ca");
+    await shop.up();
+    const before = await shop.runs();
+    shop.components = components;
+    await shop.up();
+    assert.equal(await shop.runs(), before);
+    await shop.unchanged();
+    await shop.unchanged(true);
+
+    // Pulumi keeps the old form of an ignored input until the container is replaced.
+    shop.write({ services: { ...services, db: { ...db, user: "0" } } });
+    await shop.up();
+    assert.doesNotMatch(readFileSync(statePath, "utf8"), /first-password/);
+
+    shop.write({ services }, { ".env": "VALUE=second-password\n" });
+    const preview = await shop.stack.preview({ diff: true });
+    const update = await shop.stack.up({ diff: true });
+    await shop.stack.refresh();
+    for (const text of [preview.stdout, update.stdout, readFileSync(statePath, "utf8")])
+      assert.doesNotMatch(text, /second-password/);
+    assert.match(await shop.exec("db", "cat /proc/1/cmdline"), /second-password/);
+    await shop.unchanged();
   });
 
   it("gives a read_only service its new secret file", async () => {

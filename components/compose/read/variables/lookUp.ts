@@ -43,18 +43,22 @@ export function unsetVariableProblems(call: ComposeCall, names: readonly string[
 
 const LOOKUP_KEY = "x-dockernet-variables";
 
-/**
- * Returns the values of the environment variables that secrets and configs refer to. Compose does
- * the lookup, because a variable may be defined in an env file.
- */
+/** Returns the values of the environment variables that secrets and configs refer to. */
 export function secretAndConfigVariables(
   call: ComposeCall,
   { secrets = {}, configs = {} }: ComposeModel,
 ): Record<string, string> {
   const sources = [...Object.values(secrets), ...Object.values(configs)];
-  const names = sources
-    .flatMap(({ environment }) => environment ?? [])
-    .filter((name) => /^[A-Za-z_]\w*$/.test(name));
+  const names = sources.flatMap(({ environment }) => environment ?? []);
+  return lookUpVariables(call, names);
+}
+
+/** Compose does the lookup, because a variable may be defined in an env file. */
+export function lookUpVariables(
+  call: ComposeCall,
+  wanted: readonly string[],
+): Record<string, string> {
+  const names = wanted.filter((name) => /^[A-Za-z_]\w*$/.test(name));
   if (names.length === 0) return {};
   const lookups = Object.fromEntries(names.map((name) => [name, `\${${name}:-}`]));
   const { json } = composeConfig({ ...call, override: JSON.stringify({ [LOOKUP_KEY]: lookups }) });

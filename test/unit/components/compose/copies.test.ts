@@ -68,7 +68,15 @@ describe("copying a Compose project's files to a host (copies.sh)", function () 
         all.filter(({ service }) => service === name),
       ]),
     );
-    const project = { model, folder, isNamed: false, files: new Map(), binds, warnings: [] };
+    const project = {
+      model,
+      folder,
+      isNamed: false,
+      files: new Map(),
+      binds,
+      secrets: [],
+      warnings: [],
+    };
     const plan = planOf(project, { hostFolder, hostData });
     return { plan, site: plan.sites[0] ?? assert.fail() };
   }

@@ -558,7 +558,15 @@ describe("the review of a Compose plan", function () {
         store === "./three" ? [{ source: "/shop/three", target, readOnly: false }] : [],
       ]),
     );
-    return { model, folder: "/shop", isNamed: false, files: new Map(), binds, warnings: [] };
+    return {
+      model,
+      folder: "/shop",
+      isNamed: false,
+      files: new Map(),
+      binds,
+      secrets: [],
+      warnings: [],
+    };
   }
 
   function refusalOf(project: Project, setting: Setting): string | undefined {
