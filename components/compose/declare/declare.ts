@@ -1,6 +1,5 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { containsAny } from "../../container/args/secrets.ts";
 import { Container } from "../../container/Container.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
@@ -9,6 +8,7 @@ import { gated, gatedExceptInPreview, secretIf } from "../../internal/pulumi/gat
 import { asImageId } from "../../internal/pulumi/imageIds.ts";
 import { labelList } from "../../internal/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { containsAny } from "../../internal/util/credentials.ts";
 import { BridgeNetwork } from "../../network/BridgeNetwork.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
 import { restartingDependenciesOf, volumeLendersOf } from "../model/services.ts";

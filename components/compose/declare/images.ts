@@ -1,10 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
-import { containsAny } from "../../container/args/secrets.ts";
 import type { SshHost } from "../../host/machines/host.ts";
 import { ImageCopy } from "../../image/ImageCopy.ts";
 import { ServiceImage } from "../../image/ServiceImage.ts";
 import { asImageId } from "../../internal/pulumi/imageIds.ts";
 import { unknown } from "../../internal/pulumi/sdk.ts";
+import { containsAny } from "../../internal/util/credentials.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { cached } from "../../internal/util/objects.ts";
 import type { ConnectedPlan } from "../connect/types.ts";

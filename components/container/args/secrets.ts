@@ -1,26 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { partsOf } from "../../internal/util/mask.ts";
+import { containsAny, partsToMask } from "../../internal/util/credentials.ts";
 import type { ContainerArgs } from "./args.ts";
-
-// Chooses what to mask in the output of a failed container. Every variable of a Compose file or an
-// env file is a Pulumi secret, and masking values such as `1`, `true` or `db` would hide the error.
-
-const MIN_LENGTH = 6;
-export const CREDENTIAL_NAME = /pass|pwd|secret|token|key/i;
-const SWITCH = /^(.?|true|false|yes|no|on|off)$/i;
-/** Matches a setting such as `password: VALUE` in a configuration file or a connection string. */
-const CREDENTIAL_SETTING =
-  /(?:pass|pwd|secret|token|key)\w{0,20}["']? ?[:= ] ?["']?([^\s"';&,]+)/gi;
-
-/** Returns the texts to mask for a secret value. `name` is the value's variable or file. */
-export function partsToMask(name: string, value: string): string[] {
-  const settings = [...value.matchAll(CREDENTIAL_SETTING)].map(([, setting = ""]) => setting);
-  const parts = [...partsOf(value), ...settings].filter(({ length }) => length >= MIN_LENGTH);
-  if (CREDENTIAL_NAME.test(name) && !SWITCH.test(value.trim())) parts.push(value.trim());
-  return parts;
-}
 
 /** Returns the texts to mask in the output of a container and of its health check. */
 export async function secretsOf(
@@ -41,9 +23,6 @@ export async function secretsOf(
     ...projectSecrets.filter((secret) => containsAny(words.plain, [secret])),
   ];
 }
-
-export const containsAny = (texts: readonly string[], secrets: readonly string[]): boolean =>
-  texts.some((text) => secrets.some((secret) => text.includes(secret)));
 
 interface Texts {
   /** The strings that are Pulumi secrets, or part of a secret. */

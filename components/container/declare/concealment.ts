@@ -1,7 +1,8 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { containsAny, partsToMask } from "../../internal/util/credentials.ts";
 import type { ContainerArgs } from "../args/args.ts";
-import { containsAny, partsToMask, secretsOf, textsIn } from "../args/secrets.ts";
+import { secretsOf, textsIn } from "../args/secrets.ts";
 
 // Pulumi tracks secrecy by field, so the password of `environment` would be readable in `command`.
 

@@ -145,6 +145,8 @@ describe("later deploys of a Compose project on the local engine", function () {
       ...running("sleep 9999 # $VALUE"),
       healthcheck: { test: "true $VALUE", interval: "1s" },
       labels: { auth: "$VALUE" },
+      entrypoint: ["env", "A=$VALUE"],
+      logging: { driver: "json-file", options: { tag: "$VALUE" } },
     };
     const services = { db, web: { ...sleeper, environment: { URL: "db://me:$VALUE@db" } } };
     const statePath = join(shop.programFolder, ".pulumi", "stacks", "compose", `${shop.name}.json`);

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { CREDENTIAL_NAME, partsToMask } from "../../../container/args/secrets.ts";
+import { CREDENTIAL_NAME, partsToMask } from "../../../internal/util/credentials.ts";
 import type { ComposeModel } from "../../model/types.ts";
 import type { ComposeCall } from "../command.ts";
 import type { ServiceFiles } from "../serviceFiles.ts";
