@@ -21,7 +21,7 @@ export const IMAGES = ["dockernet-test/keeper:data", "dockernet-test/keeper:more
 export type EngineKind = "local" | "remote";
 type Components = Pick<
   typeof current,
-  "BridgeNetwork" | "ComposeProject" | "Container" | "RemoteEngine"
+  "BridgeNetwork" | "ComposeProject" | "Container" | "HostScript" | "RemoteEngine"
 >;
 
 /**
