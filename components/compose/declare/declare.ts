@@ -4,10 +4,11 @@ import { Container } from "../../container/Container.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
-import { gated, gatedExceptInPreview } from "../../internal/pulumi/gated.ts";
+import { gated, gatedExceptInPreview, secretIf } from "../../internal/pulumi/gated.ts";
 import { asImageId } from "../../internal/pulumi/imageIds.ts";
 import { labelList } from "../../internal/pulumi/labels.ts";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { containsAny } from "../../internal/util/credentials.ts";
 import { BridgeNetwork } from "../../network/BridgeNetwork.ts";
 import type { ConnectedPlan, Connection, ProjectContext } from "../connect/types.ts";
 import { restartingDependenciesOf, volumeLendersOf } from "../model/services.ts";
@@ -146,7 +147,14 @@ export class ProjectResources {
     // Ignore changes to the volume's settings, because the engine leaves an existing volume
     // unchanged. The preflight checks have already compared the driver and its options.
     const keep = { retainOnDelete: true, ignoreChanges: ["driver", "driverOpts", "labels"] };
-    const args = { name, driver, driverOpts, labels: labels && labelList(labels) };
+    // The options of a network share may have its password.
+    const isSecret = containsAny(Object.values(driverOpts ?? {}), this.plan.project.secrets);
+    const args = {
+      name,
+      driver,
+      driverOpts: secretIf(isSecret, driverOpts),
+      labels: labels && labelList(labels),
+    };
     const connection = this.connected.connectionTo(host);
     const options = replacedWithVm(this.component, this.optionsOn(connection));
     const volume = new docker.Volume(resource, args, { ...options, ...keep });
