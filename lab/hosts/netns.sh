@@ -8,7 +8,8 @@ namespaces() {
   echo "$processes"
   {
     [ -z "${BRIEF?}" ] || echo "$processes"
-    stat -L -c '%i %n' /proc/self/ns/net /var/run/netns/* /var/run/docker/netns/*
+    stat -L -c '%i %n' /proc/self/ns/net /var/run/netns/* /var/run/docker/netns/* \
+      /var/run/docker/netns/overlay/*
     # Sort by PID to enter each namespace through its oldest process, which is the least likely to
     # exit.
     stat -L -c '%i %n' /proc/[0-9]*/ns/net | sort -t / -k 3n

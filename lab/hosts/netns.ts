@@ -111,7 +111,7 @@ function ownerOf(
     };
   if (file.startsWith("/var/run/netns/"))
     return { kind: "namespace", name: basename(file), enter: netnsExec(basename(file)) };
-  const network = networks.find(({ id }) => file.endsWith(`-${id.slice(0, 10)}`));
+  const network = networks.find(({ id }) => file.includes(`-${id.slice(0, 10)}`));
   return {
     kind: network ? "network" : "namespace",
     name: network?.name ?? file,

@@ -27,17 +27,17 @@ export interface OverlayFacts {
 
 /**
  * Returns a command that runs a sh script with a helper function, `inside COMMAND`, which runs
- * COMMAND in the network namespace of an overlay network. The namespace is found by a wildcard,
- * because its name begins with a number that the engine chooses. `words` become the script's
- * arguments `$1`, `$2` and so on. The command fails if no container on the network is running on
- * the host.
+ * COMMAND in the network namespace of an overlay network. The namespace's file is `NUMBER-SHORT_ID`,
+ * or `overlay/0-ID` from Docker 29.10 on. `words` become the script's arguments `$1`, `$2` and so
+ * on. The command fails if no container on the network is running on the host.
  */
 export const inOverlay = (
   networkId: string,
   script: string,
   ...words: readonly string[]
 ): string[] => {
-  const enter = `at=$(ls -d /var/run/docker/netns/*-"$0") || exit 1
+  const enter = `at=$(find /var/run/docker/netns -name "*-$0*")
+    [ -n "$at" ] || exit 1
     inside() { nsenter --net="$at" "$@"; echo; }`;
   return ["sh", "-c", `${enter}\n${script}`, networkId.slice(0, 10), ...words];
 };
@@ -57,7 +57,7 @@ export async function overlayFacts(
     const all = await session.readOrUndefined([
       "sh",
       "-c",
-      "[ ! -e /var/run/docker/netns ] || ls /var/run/docker/netns",
+      "[ ! -e /var/run/docker/netns ] || ls -R /var/run/docker/netns",
     ]);
     if (all?.includes(networkId.slice(0, 10)) === false) return undefined;
     throw new ProbeError("the network namespace of the overlay network could not be inspected");
