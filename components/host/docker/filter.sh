@@ -34,7 +34,7 @@ remove_filter() {
   rm -r "$FILTER_FOLDER"
 }
 
-# Succeeds if the unit is enabled and has this release's script, and the kernel has the unit's rules.
+# Succeeds if the unit is enabled and has this release's script, and the kernel has the rules.
 has_filter() {
   local saved_script saved_rules current_rules
   has_restore_unit || return 1

@@ -3,7 +3,7 @@
 # machine routes to a container's own address, or to 127.0.0.1, and so opens ports that were
 # published only for the host. The filter drops those packets.
 #
-# filterRestore.sh runs these functions without `set -e`, so each function checks its commands itself.
+# filterRestore.sh runs these functions without `set -e`, so each function checks its commands.
 . ../library/chains.sh
 
 FILTER_FOLDER=/var/lib/dockernet-bridges

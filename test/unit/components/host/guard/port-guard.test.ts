@@ -66,7 +66,7 @@ describe("the port guard's script", () => {
   describe("beside a claim that closes udp/4789", () => {
     const { folder, sh, program } = fakePrograms();
     const beside = (code: string) =>
-      sh(`${GUARD}\nSTATE=${folder} CLAIM=${folder}/own.claim UNIT_FILE=${folder}/unit
+      sh(`${GUARD}\nSTATE=${folder} CLAIM=${folder}/own.claim UNITS=${folder} UNIT=unit
         echo 'port udp 4789' >${folder}/other.claim; touch $CLAIM $UNIT_FILE
         ${code}`);
 
