@@ -25,7 +25,8 @@ function host(programs: Readonly<Record<string, string>> = {}) {
   const all = { "apt-get": 'echo "$*" >>"$0.log"', id: "echo 0", systemctl: "", ...programs };
   for (const [name, text] of Object.entries(all)) program(name, text);
   const log = join(folder, "apt-get.log");
-  const paths = `ARCHIVE_HOME=${folder}/archive LINKS=${folder}/dockerd UNIT_FILE=${folder}/unit`;
+  const paths = `ARCHIVE_HOME=${folder}/archive LINKS=${folder}/dockerd UNIT_FILE=${folder}/unit
+    FILTER_FOLDER=${folder}/filter UNITS=${folder}`;
   return {
     state,
     /** Writes the state files that an installation creates before it installs any program. */

@@ -67,7 +67,7 @@ describe("the port guard's script", () => {
     const { folder, sh, program } = fakePrograms();
     const beside = (code: string) =>
       sh(`${GUARD}\nSTATE=${folder} CLAIM=${folder}/own.claim UNITS=${folder} UNIT=unit
-        echo 'port udp 4789' >${folder}/other.claim; touch $CLAIM $UNIT_FILE
+        echo 'port udp 4789' >${folder}/other.claim; touch $CLAIM $UNITS/$UNIT
         ${code}`);
 
     it("refuses a new data port that other software uses", () => {
