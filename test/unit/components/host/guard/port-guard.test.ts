@@ -70,8 +70,8 @@ describe("the port guard's script", () => {
   describe("beside a claim that closes udp/4789", () => {
     const { folder, sh, program } = fakePrograms();
     const beside = (code: string) =>
-      sh(`${GUARD}\nSTATE=${folder} CLAIM=${folder}/own.claim UNIT_FILE=${folder}/unit
-        echo 'port udp 4789' >${folder}/other.claim; touch $CLAIM $UNIT_FILE
+      sh(`${GUARD}\nSTATE=${folder} CLAIM=${folder}/own.claim UNITS=${folder} UNIT=unit
+        echo 'port udp 4789' >${folder}/other.claim; touch $CLAIM $UNITS/$UNIT
         ${code}`);
 
     it("refuses a new data port that other software uses", () => {
