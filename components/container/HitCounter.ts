@@ -114,6 +114,7 @@ export class HitCounter extends pulumi.ComponentResource {
         containerName: names.redis,
         labels,
         source: { resource: name, argument: "names.volume" },
+        user: `${name}-redis`,
       },
       placed,
     );

@@ -15,6 +15,7 @@ import { swarmAccessOf } from "./cluster/clusterArgument.ts";
 import { declaredNodes } from "./cluster/declaredNodes.ts";
 import type { SwarmCluster } from "./SwarmCluster.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./service/args.ts";
+import { refuseImageVolumes } from "./service/imageVolumes.ts";
 import { constraintFor } from "./service/nodes.ts";
 import {
   type ResolvedServiceArgs,
@@ -38,8 +39,8 @@ export interface ServiceOfClusterArgs extends Omit<SwarmServiceArgs, "manager" |
  * Changing the name or the swarm replaces the service; every other change updates the service in
  * place, one task at a time. If a service with the same name has another owner, the update fails
  * and leaves that service unchanged. Secrets and configs belong to their service: they are created
- * before the service and removed after the service. A service with a writable volume stays on the
- * node that has its data (docs/guides/data-on-hosts.md).
+ * before the service and removed after the service. A service with a writable volume or folder
+ * stays on the node that has its data (docs/guides/data-on-hosts.md).
  *
  * All outputs are known once every task is ready. A task is ready when its health check passes or,
  * if there is no health check, when the task has stayed up for 3 seconds. If the service never
@@ -78,9 +79,12 @@ export class SwarmService extends pulumi.ComponentResource {
     const declared = declaredNodes().ofSwarm(manager, clusterId);
     for (const { host } of declared) holdVmsWithData(host);
     const last = lastRunOf(name, manager, this).then(SwarmServiceRecord.read);
-    const dataNode = declareChildrenAsync(this, () =>
-      placeVolumes({ component: this, name, args: full, opts, declared }),
-    );
+    const planned = { component: this, name, args: full, opts, declared };
+    const dataNode = declareChildrenAsync(this, async () => {
+      const node = await placeVolumes(planned);
+      await refuseImageVolumes(planned, (await last)?.image);
+      return node;
+    });
     const hasFiles = given.secrets?.length || given.configs?.length;
     const parts = pulumi
       .all([hasFiles ? pulumi.secret(known) : known, clusterId, dataNode])
@@ -124,10 +128,13 @@ export class SwarmService extends pulumi.ComponentResource {
       childOptions(opts, { parent: this }),
     );
 
+    // The nodes may have pulled the image only for these tasks.
+    const isAccepted = service.done.apply(() => refuseImageVolumes(planned));
     // The command provider marks the script's output as secret if any input is secret, but the
     // service's id and name are not secret.
-    this.serviceId = pulumi.unsecret(service.stdout.apply((text) => text.split("\n")[0] ?? ""));
-    this.serviceName = gated(withoutDependencies(args.serviceName), pulumi.unsecret(service.done));
+    const serviceId = service.stdout.apply((text) => text.split("\n")[0] ?? "");
+    this.serviceId = pulumi.unsecret(gated(serviceId, isAccepted));
+    this.serviceName = gated(withoutDependencies(args.serviceName), pulumi.unsecret(isAccepted));
     this.registerOutputs({ serviceId: this.serviceId, serviceName: this.serviceName });
   }
 }

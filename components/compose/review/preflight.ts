@@ -1,5 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { keepContainers } from "../../container/declare/context.ts";
+import { guardData, guardsData } from "../../host/data/guard.ts";
+import { RENAME_REMEDY } from "../../host/data/renamedVolumes.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { sshDestinationsOf } from "../../host/engine/engineShell.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../internal/pulumi/commandLines.ts";
@@ -13,6 +15,7 @@ import type { PlannedSite } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
 import { renamedStackProblems } from "./renamedStack.ts";
+import { lostByRenames } from "./renamedVolumes.ts";
 import { onSite, reviewPlan } from "./review.ts";
 import { surveySite } from "./survey.ts";
 import type { Survey } from "./types.ts";
@@ -60,6 +63,12 @@ export async function preflight(
     recovery: recoveryAdvice(shells, plan.project.model.name),
   };
   const { problems, warnings, notes } = reviewPlan(plan, history, surveys, ownStack);
+  if (problems.length === 0 && guardsData()) {
+    const lost = plan.sites.flatMap((site) =>
+      lostByRenames({ plan, site, history, facts: surveys.get(site) }, name),
+    );
+    await guardData(component, { former: [], lost, remedy: RENAME_REMEDY });
+  }
   for (const note of notes) await logInfo(note, component);
   for (const warning of warnings) await logWarning(warning, component);
   throwIfComposeProblems(problems.map(({ message }) => message));

@@ -21,6 +21,7 @@ import { existingAnonymousVolumes } from "./adoption.ts";
 import type { ContainerContext } from "./context.ts";
 import type { Place } from "./place.ts";
 import { guardAgainstRename } from "./renamedStack.ts";
+import { guardRenamedVolumes } from "./renamedVolumes.ts";
 import { declareContainerStep, recordedStep } from "./steps.ts";
 import { takeOverPhaseOf } from "./takeOver.ts";
 
@@ -79,9 +80,10 @@ export async function keepVolumes(
   place: Place,
 ): Promise<KeptVolumes> {
   const { inputs } = context;
-  if (inputs.removeVolumes) return { all: [], record: await recordNamedData(context, place) };
   // A Compose project guards the data of all its containers.
-  const ownership = release ? undefined : await guardAgainstRename(context);
+  const ownership = release || inputs.removeVolumes ? undefined : await guardAgainstRename(context);
+  if (!release) await guardRenamedVolumes(context);
+  if (inputs.removeVolumes) return { all: [], record: await recordNamedData(context, place) };
   const last = VolumesRecord.read(await recordedStep(context, "volumes"))?.anonymous;
   const [image, wanted] = await Promise.all([
     valueIfKnown(inputs.image),

@@ -3,6 +3,8 @@ import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf } from "../../host/access/lastRun.ts";
 import { previewableOnNewVm } from "../../host/access/vm.ts";
+import { guardData, guardsData } from "../../host/data/guard.ts";
+import { lossBy } from "../../host/data/renamedVolumes.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { engineHostOf } from "../../host/engine/engineShell.ts";
 import { HostScript } from "../../host/HostScript.ts";
@@ -32,6 +34,11 @@ export interface DataVolumeArgs {
   readonly labels: pulumi.Input<Record<string, pulumi.Input<string>>> | undefined;
   /** The component's argument that has `volumeName`, for the advice after a rename of the stack. */
   readonly source?: Pick<NameArgument, "resource" | "argument">;
+  /**
+   * The resource name of the `Container` that mounts the volume. That container guards the same
+   * data, and one entry of `discardData` must accept the loss for both.
+   */
+  readonly user?: string;
 }
 
 /**
@@ -42,7 +49,7 @@ export interface DataVolumeArgs {
 export function dataVolume(
   parent: pulumi.ComponentResource,
   name: string,
-  { volumeName, containerName, labels: given = {}, source }: DataVolumeArgs,
+  { volumeName, containerName, labels: given = {}, source, user = name }: DataVolumeArgs,
   opts: pulumi.ComponentResourceOptions | undefined,
 ): docker.Volume {
   const labels = pulumi
@@ -51,7 +58,10 @@ export function dataVolume(
   const ownMark = labels.apply(markIn);
   const recorded = recordedVolume(parent, name);
   const accepted = Promise.all([recorded, valueIfKnown(volumeName), valueIfKnown(ownMark)]).then(
-    ([former, wanted, owner]) => refuseRename(parent, former, { name: wanted, owner }, source),
+    async ([former, wanted, owner]) => {
+      refuseRenamedStack(parent, former, { name: wanted, owner }, source);
+      await guardRename(parent, user, former.name, wanted);
+    },
   );
   const NAME = gated(volumeName, accepted);
   const variables = { NAME, CONTAINER: containerName, ...OwnerRecord.write({ owner: ownMark }) };
@@ -112,7 +122,19 @@ async function recordedVolume(parent: pulumi.Resource, name: string): Promise<Vo
 }
 
 /** Pulumi replaces a volume whose name changes, and so deletes the data. */
-function refuseRename(
+async function guardRename(
+  component: pulumi.Resource,
+  user: string,
+  from: string | undefined,
+  to: string | undefined,
+): Promise<void> {
+  if (!guardsData() || !from || !to || from === to) return;
+  const loss = lossBy({ from, to }, { component: user, host: "its host", user });
+  const remedy = `Pulumi would delete the volume ${from}. To keep the data, keep that name.`;
+  await guardData(component, { former: [], lost: [loss], remedy });
+}
+
+function refuseRenamedStack(
   component: pulumi.Resource,
   former: VolumeFacts,
   planned: VolumeFacts,

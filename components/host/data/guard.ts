@@ -25,23 +25,21 @@ export const guardsData = (): boolean => connection() !== undefined && !isLab();
 export interface DataChange {
   /** The data that the component had before this update. */
   readonly former: readonly KeptData[];
-  /** The part of `former` without which the component would start. */
+  /** The data without which the component would start. */
   readonly lost: readonly KeptData[];
   /** A sentence that says how to keep the data, if a backup is not the only way. */
   readonly remedy?: string | undefined;
 }
 
-/** Each command replaces the setting, so a run's later commands also cover its earlier refusals. */
-const refused = perRun((): KeptData[] => []);
+/** Each command replaces the setting, so a run's later commands also cover its earlier losses. */
+const earlierLosses = perRun((): KeptData[] => []);
 
 /** Throws if the update loses data, unless a person has accepted that very loss. */
 export async function guardData(component: pulumi.Resource, change: DataChange): Promise<void> {
   const { former, lost } = change;
-  const problem = lossProblem(change, refused());
-  if (problem) {
-    refused().push(...lost);
-    throw refusal(problem, component);
-  }
+  const problem = lossProblem(change, earlierLosses());
+  earlierLosses().push(...lost);
+  if (problem) throw refusal(problem, component);
   if (lost.length === 0) return warnOfStandingAcceptance(component, former);
   const warning = [`as ${DISCARD_SETTING} allows, this data is given up:`, ...linesOf(lost)];
   await logWarning(forTerminal(warning.join("\n")), component);
@@ -50,7 +48,7 @@ export async function guardData(component: pulumi.Resource, change: DataChange):
 /** Returns undefined if nothing is lost, or if the whole loss is accepted. */
 export function lossProblem(
   { former, lost, remedy }: DataChange,
-  refusedEarlier: readonly KeptData[] = [],
+  lostEarlier: readonly KeptData[] = [],
 ): string | undefined {
   if (lost.every(isLossAccepted)) return undefined;
   const lines = ["this update would go on without this data:", ...linesOf(lost)];
@@ -58,7 +56,7 @@ export function lossProblem(
   lines.push(
     "To give the data up, first make a backup if the machine still exists " +
       `(${manualPage("docs/guides/data-on-hosts.md")}). Then accept the loss, and update again:`,
-    `  ${acceptingCommand([...refusedEarlier, ...lost], former)}`,
+    `  ${acceptingCommand([...lostEarlier, ...lost], former)}`,
   );
   return forTerminal(lines.join("\n"));
 }

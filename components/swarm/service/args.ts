@@ -195,7 +195,7 @@ export interface SwarmServiceArgs
   /**
    * A volume to mount: `name` is the volume's name on the task's node, and `path` is the mount
    * point inside the container. If the volume is missing, the node creates it with `labels`. A
-   * service with a writable volume, here or in `mounts`, stays on one node.
+   * service with a writable volume or folder, here or in `mounts`, stays on one node.
    * @default - none
    */
   readonly volume?: {
@@ -204,15 +204,21 @@ export interface SwarmServiceArgs
     readonly labels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   };
   /**
-   * The node that has the service's writable volumes, and runs all its tasks: the node's `nodeName`,
-   * or the id of a node that a person has joined.
+   * True if the data in anonymous volumes, such as those of the image's `VOLUME` lines, may be lost.
+   * Each new task gets empty anonymous volumes, so they are otherwise refused, except in a job.
+   * @default false
+   */
+  readonly removeVolumes?: boolean;
+  /**
+   * The node that has the service's writable volumes and folders, and runs all its tasks: the node's
+   * `nodeName`, or the id of a node that a person has joined.
    * @default - the node that has the volumes already, or else the first node by name that meets the
    * constraints. If several nodes have the volumes, the preview asks for this argument
    */
   readonly dataNode?: string;
   /**
-   * True if each node is meant to have its own volume, as for a cache. A task that moves to another
-   * node then starts with that node's data.
+   * True if each node is meant to have its own volume or folder, as for a cache. A task that moves
+   * to another node then starts with that node's data.
    * @default false
    */
   readonly volumePerNode?: boolean;

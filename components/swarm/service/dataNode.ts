@@ -6,7 +6,7 @@ import { meetsConstraints, type Node } from "./nodes.ts";
 export interface Evidence {
   /** The argument `dataNode`. */
   readonly chosen: string | undefined;
-  /** The nodes that have the service's volumes. A record names only one node. */
+  /** The nodes that have the service's volumes or folders. A record names only one node. */
   readonly holders: readonly string[];
   /** The nodes that stay in the swarm. Undefined if nobody has asked the managers. */
   readonly nodes: readonly Node[] | undefined;
@@ -20,7 +20,7 @@ export type Decision =
   /** `node` is undefined if only the managers can tell. `left` are the holders that are given up. */
   | { readonly node: string | undefined; readonly left: readonly string[] };
 
-/** Decides on which node a service with writable volumes runs. */
+/** Decides on which node a service with writable volumes or folders runs. */
 export function decideDataNode(evidence: Evidence): Decision {
   const { chosen, holders, nodes, leavers, constraints } = evidence;
   const mayRunOn = (name: string): boolean => {
@@ -37,9 +37,9 @@ export function decideDataNode(evidence: Evidence): Decision {
   const candidates = holders.filter(mayRunOn);
   if (candidates.length > 1) {
     const problem =
-      `its volumes are on several nodes: ${abridged(candidates)}. ` +
+      `its volumes or folders are on several nodes: ${abridged(candidates)}. ` +
       `Choose the node whose data goes on, as with dataNode: ${JSON.stringify(candidates[0])}. ` +
-      "If each node is meant to have its own data, set volumePerNode: true";
+      "If each node is meant to have its own data, set volumePerNode: true. Give a mount without data readOnly: true";
     return { problem };
   }
   if (candidates.length === 1) return { node: candidates[0], left: [] };

@@ -14,7 +14,7 @@ export interface Node {
   readonly isUsable: boolean;
   /** The values that constraints compare, by key, such as `node.role`. */
   readonly attributes: Readonly<Record<string, string | undefined>>;
-  /** The volumes that a started task of the service has mounted on this node. */
+  /** The volumes and folders that a started task of the service has mounted on this node. */
   readonly usedVolumes: readonly string[];
 }
 

@@ -2,7 +2,6 @@ import type * as pulumi from "@pulumi/pulumi";
 import { healthcheckProblem, healthProbe, secondsOf } from "../../container/args/healthProbes.ts";
 import {
   capabilitySet,
-  type Mount,
   mountProblem,
   publishProblem,
   stopGraceProblem,
@@ -18,6 +17,13 @@ import {
   type ResolvedServiceFile,
   type ServiceFileKind,
 } from "./files.ts";
+import {
+  anonymousPathsIn,
+  anonymousVolumeProblem,
+  mayLoseVolumes,
+  mountsOf,
+  storesIn,
+} from "./mounts.ts";
 import { CONSTRAINT } from "./nodes.ts";
 
 /** The arguments that define a swarm service, with their Pulumi inputs resolved to plain values. */
@@ -57,6 +63,9 @@ export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
     healthcheckProblem(shape.healthcheck) ??
     publishProblem(publish) ??
     mountProblem(mountsOf(shape)) ??
+    (mayLoseVolumes(shape)
+      ? undefined
+      : anonymousVolumeProblem(anonymousPathsIn(mountsOf(shape)))) ??
     dataNodeProblem(shape) ??
     filesProblem("secret", secrets) ??
     filesProblem("config", configs);
@@ -109,34 +118,21 @@ function settingsProblem({
   );
 }
 
-type Mounting = Pick<ResolvedServiceArgs, "volume" | "mounts">;
-
-/** Returns the names of the volumes that a service's tasks can write to. */
-export const writableVolumesOf = (shape: Mounting): string[] =>
-  mountsOf(shape).flatMap(
-    ({ type = "volume", source, readOnly }) => (type === "volume" && !readOnly && source) || [],
-  );
-
 function dataNodeProblem(shape: ResolvedServiceArgs): string | undefined {
   const { dataNode, volumePerNode, replicas = 1, maxPerNode, publish = [] } = shape;
   if (dataNode !== undefined && volumePerNode)
     return "expected dataNode or volumePerNode, got both";
-  const hasVolumes = writableVolumesOf(shape).length > 0;
-  if (dataNode !== undefined && !hasVolumes) return "dataNode needs a writable volume";
+  const hasData = storesIn(mountsOf(shape)).length > 0;
+  if (dataNode !== undefined && !hasData) return "dataNode needs a writable volume or folder";
   if (dataNode !== undefined && !/^[A-Za-z0-9][A-Za-z0-9-]*$/.test(dataNode))
     return `expected the name or id of a node as dataNode, got ${JSON.stringify(dataNode)}`;
   const hasHostPort = publish.some(({ mode = "host" }) => mode === "host");
   const mostPerNode = hasHostPort ? 1 : maxPerNode || replicas;
-  if (!hasVolumes || volumePerNode || replicas <= mostPerNode) return undefined;
+  if (!hasData || volumePerNode || replicas <= mostPerNode) return undefined;
   return (
-    `a service with a writable volume stays on one node, which cannot run its ${replicas} replicas. ` +
-    "If each node is meant to have its own data, set volumePerNode: true"
+    `a service with a writable volume or folder stays on one node, which cannot run its ${replicas} replicas. ` +
+    "If each node is meant to have its own data, set volumePerNode: true. Give a mount without data readOnly: true"
   );
-}
-
-function mountsOf({ volume, mounts = [] }: Mounting): readonly pulumi.Unwrap<Mount>[] {
-  if (!volume) return [...mounts];
-  return [{ source: volume.name, target: volume.path }, ...mounts];
 }
 
 /** The two inputs of service.sh. */

@@ -4,6 +4,7 @@ import { askHost } from "../../host/access/ask.ts";
 import { lastRunOf } from "../../host/access/lastRun.ts";
 import { guardData, guardsData, recordData } from "../../host/data/guard.ts";
 import { formerHoldersOf, holdersOf, isLeftBehind } from "../../host/data/holders.ts";
+import { lossBy, RENAME_REMEDY, renamesBetween } from "../../host/data/renamedVolumes.ts";
 import { type Host, isGone, type SshHost } from "../../host/machines/host.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { reportUnknown } from "../../internal/pulumi/probing.ts";
@@ -19,26 +20,21 @@ import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 import { DataRecord, type KeptData } from "../../internal/state/records/data.ts";
 import { SwarmServiceRecord } from "../../internal/state/records/swarm.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
+import { quote } from "../../internal/util/quote.ts";
 import type { SwarmNode } from "../cluster/settings.ts";
 import type { SwarmServiceArgs } from "./args.ts";
 import { decideDataNode } from "./dataNode.ts";
+import { volumesOfImage } from "./imageVolumes.ts";
+import { anonymousPathsIn, mountsOf, type Store, storesIn } from "./mounts.ts";
 import { isNodeId, type Node, parseNodes } from "./nodes.ts";
-import { writableVolumesOf } from "./spec.ts";
+import type { Service } from "./types.ts";
 
-// Keeps a service with its volumes, and tells the guard for data where those volumes are.
+// Keeps a service with its volumes and folders, and tells the guard for data where these are.
 
 const NODES = new URL("nodes.sh", import.meta.url);
 /** The beginning of the serial of a node whose host the program does not create. */
 const NODE_PREFIX = "node-";
-
-export interface Service {
-  readonly component: pulumi.Resource;
-  readonly name: string;
-  readonly args: SwarmServiceArgs;
-  readonly opts: pulumi.ComponentResourceOptions | undefined;
-  /** The nodes of the swarm, if the program declares the swarm. */
-  readonly declared: readonly SwarmNode[];
-}
+const LIST_VOLUMES = "docker volume ls --quiet";
 
 /**
  * Returns the node on which the service must run: empty for any node, and undefined if a preview
@@ -46,22 +42,29 @@ export interface Service {
  */
 export async function placeVolumes(service: Service): Promise<string | undefined> {
   const { component, name, args } = service;
-  const volumes = await volumesOf(args);
-  if (!guardsData()) return nodeWithoutGuard(service, volumes);
+  const stores = await storesOf(args);
+  if (!guardsData()) return nodeWithoutGuard(service, stores);
   const recorded = DataRecord.read(await lastRunOfChild(await possibleUrns(component), "-data"));
   const last = SwarmServiceRecord.read(await lastRunOf(name, args.manager, component));
-  if (last && volumes) refuseRenamedStack(component, last, volumes);
+  const formerStores = storesIn(last?.mounts ?? []);
+  if (last && stores) {
+    const change = { formerOwner: last.owner, former: formerStores, planned: stores };
+    const problem = renamedStackProblem({ ...change, owner: stackOwner() });
+    if (problem) throw refusal(problem, component);
+  }
 
-  const formerVolumes = last?.volumes ?? [];
-  const situation = { ...service, volumes, formerVolumes, recorded };
-  const staysOnOneNode = volumes?.length !== 0 && !args.volumePerNode;
+  const situation = { ...service, stores, formerStores, recorded };
+  const staysOnOneNode = stores?.length !== 0 && !args.volumePerNode;
   const { node, former, left } = await (staysOnOneNode ? onOneNode : onAnyNode)(situation);
   const replaced = await onReplacedVms(service, former);
-  const lost = former.filter((data) => left.includes(data.host) || replaced.includes(data));
-  const remedy = left[0] && `To keep the data, let the service run on ${left[0]}.`;
-  await guardData(component, { former, lost, remedy });
+  const stranded = former.filter((data) => left.includes(data.host) || replaced.includes(data));
+  const renamed = last && node !== undefined ? await lostByRenames(situation, last, node) : [];
+  const remedy = left[0]
+    ? `To keep the data, let the service run on ${left[0]}.`
+    : renamed[0] && RENAME_REMEDY;
+  await guardData(component, { former, lost: [...stranded, ...renamed], remedy });
 
-  if (volumes?.length === 0) return node;
+  if (stores?.length === 0) return node;
   // The state must have the record before a task writes data.
   const record = await recordPlace(situation, node);
   await valueIfKnown(record.urn);
@@ -69,37 +72,45 @@ export async function placeVolumes(service: Service): Promise<string | undefined
 }
 
 /** Returns undefined if a preview does not know the names yet. */
-async function volumesOf({ volume, mounts }: SwarmServiceArgs): Promise<string[] | undefined> {
+async function storesOf({ volume, mounts }: SwarmServiceArgs): Promise<Store[] | undefined> {
   const known = await valueIfKnown({ volume, mounts });
-  return known && writableVolumesOf(known);
+  return known && storesIn(mountsOf(known));
 }
 
-function nodeWithoutGuard({ args, declared }: Service, volumes: string[] | undefined): string {
-  if (volumes?.length === 0 || args.volumePerNode) return "";
+const ofKind = (kind: Store["kind"], stores: readonly Store[] = []): Store[] =>
+  stores.filter((store) => store.kind === kind);
+
+function nodeWithoutGuard({ args, declared }: Service, stores: Store[] | undefined): string {
+  if (stores?.length === 0 || args.volumePerNode) return "";
   return args.dataNode ?? declared[0]?.nodeName ?? "";
 }
 
-function refuseRenamedStack(
-  component: pulumi.Resource,
-  last: SwarmServiceRecord,
-  volumes: readonly string[],
-): void {
-  const asStorage = (names: readonly string[]) =>
-    names.map((value) => ({ kind: "volume" as const, value }));
-  const problem = renamedStackProblem({
-    formerOwner: last.owner,
-    owner: stackOwner(),
-    former: asStorage(last.volumes),
-    planned: asStorage(volumes),
-  });
-  if (problem) throw refusal(problem, component);
+interface Situation extends Service {
+  readonly stores: readonly Store[] | undefined;
+  /** The stores of the service's last update. */
+  readonly formerStores: readonly Store[];
+  readonly recorded: ReturnType<typeof DataRecord.read>;
 }
 
-interface Situation extends Service {
-  readonly volumes: readonly string[] | undefined;
-  /** The volumes of the service's last update. */
-  readonly formerVolumes: readonly string[];
-  readonly recorded: ReturnType<typeof DataRecord.read>;
+/** Returns the volumes whose place a volume takes that `node` lacks. `node` is empty for any node. */
+async function lostByRenames(
+  situation: Situation,
+  last: SwarmServiceRecord,
+  node: string,
+): Promise<KeptData[]> {
+  const { name, declared, stores, formerStores } = situation;
+  const volumes = ofKind("volume", stores);
+  if (volumes.length === 0) return [];
+  const anonymous = anonymousPathsIn(last.mounts, await volumesOfImage(situation, last.image));
+  const unnamed = anonymous.map((target) => ({ value: undefined, target }));
+  const renames = renamesBetween([...ofKind("volume", formerStores), ...unnamed], volumes);
+  if (renames.length === 0) return [];
+
+  const nodes = declared.filter(({ nodeName }) => node === "" || nodeName === node);
+  const lists = await Promise.all(nodes.map(({ host }) => ask(situation, host, LIST_VOLUMES)));
+  const present = lists.flatMap((printed) => printed?.split("\n") ?? []);
+  const user = { component: name, host: node || "each node", user: `the service ${name}` };
+  return renames.filter(({ to }) => !present.includes(to)).map((each) => lossBy(each, user));
 }
 
 interface Placement {
@@ -110,23 +121,23 @@ interface Placement {
 }
 
 async function onAnyNode(situation: Situation): Promise<Placement> {
-  const { recorded, declared, formerVolumes } = situation;
+  const { recorded, declared, formerStores } = situation;
   const names = declared.map(({ nodeName }) => nodeName);
-  const former = recorded?.data ?? (await dataOn(situation, names, formerVolumes, formerHoldersOf));
+  const former = recorded?.data ?? (await dataOn(situation, names, formerStores, formerHoldersOf));
   return { node: "", former, left: [] };
 }
 
 async function onOneNode(situation: Situation): Promise<Placement> {
-  const { component, name, args, declared, recorded, volumes, formerVolumes } = situation;
+  const { component, name, args, declared, recorded, stores, formerStores } = situation;
   const constraints = (await valueIfKnown(args.constraints)) ?? [];
   const holders = recorded?.node ? [recorded.node] : undefined;
   const leavers = [args.dataNode, recorded?.node].filter(
     (each): each is string => Boolean(each) && !staysInSwarm(`${each}`, declared),
   );
-  const isNew = formerVolumes.length === 0 && !recorded;
+  const isNew = formerStores.length === 0 && !recorded;
   const isSettled = holders ? leavers.length === 0 : isNew && args.dataNode !== undefined;
   const nodes = isSettled && constraints.length === 0 ? undefined : await askManager(situation);
-  const found = holders ?? (isSettled ? [] : await findVolumes(situation, nodes));
+  const found = holders ?? (isSettled ? [] : await findHolders(situation, nodes));
 
   const evidence = { chosen: args.dataNode, holders: found ?? [], nodes, leavers, constraints };
   const decision = decideDataNode(evidence);
@@ -137,7 +148,7 @@ async function onOneNode(situation: Situation): Promise<Placement> {
     throw refuse("no node that accepts tasks meets the constraints");
 
   const suspects = found ?? declared.map(({ nodeName }) => nodeName);
-  const held = isNew ? (found ? (volumes ?? []) : []) : formerVolumes;
+  const held = isNew ? (found ? (stores ?? []) : []) : formerStores;
   const former = recorded?.data ?? (await dataOn(situation, suspects, held, formerHoldersOf));
   const node = found ? decision.node : args.dataNode;
   return { node, former, left: decision.left };
@@ -175,21 +186,43 @@ async function ask(
   return undefined;
 }
 
-/**
- * Returns the nodes that have a volume of the service, or undefined if a preview cannot tell. The
- * managers remember only the last tasks, so a node's own answer comes first.
- */
-async function findVolumes(
+/** Returns the nodes that have the service's data, or undefined if a preview cannot tell. */
+async function findHolders(
   situation: Situation,
   nodes: readonly Node[] | undefined,
 ): Promise<string[] | undefined> {
-  const { volumes, declared } = situation;
-  if (!nodes || !volumes) return undefined;
+  const { stores } = situation;
+  if (!nodes || !stores) return undefined;
+  const volumes = ofKind("volume", stores).map(({ value }) => value);
+  const withVolume = await nodesWith(situation, nodes, volumes, LIST_VOLUMES);
+  if (withVolume.length > 0) return withVolume;
+
+  // A folder may exist on every node, so the nodes that have run a task come first.
+  const folders = ofKind("folder", stores).map(({ value }) => value);
+  const used = nodes.filter(({ usedVolumes }) =>
+    folders.some((each) => usedVolumes.includes(each)),
+  );
+  if (used.length > 0) return [...new Set(used.map(({ name }) => name))];
+  const listing = folders.map(quote).map((path) => `[ ! -e ${path} ] || printf '%s\\n' ${path}`);
+  return nodesWith(situation, nodes, folders, listing.join("\n"));
+}
+
+/**
+ * Returns the nodes on which `listing` prints one of `values`. The managers remember only the last
+ * tasks, so a node's own answer comes first.
+ */
+async function nodesWith(
+  service: Service,
+  nodes: readonly Node[],
+  values: readonly string[],
+  listing: string,
+): Promise<string[]> {
+  if (values.length === 0) return [];
   const answers = nodes.map(async ({ name, usedVolumes }) => {
-    const host = declared.find(({ nodeName }) => nodeName === name)?.host;
-    const printed = host && (await ask(situation, host, "docker volume ls --quiet"));
+    const host = service.declared.find(({ nodeName }) => nodeName === name)?.host;
+    const printed = host && (await ask(service, host, listing));
     const present = printed?.split("\n") ?? usedVolumes;
-    return volumes.some((volume) => present.includes(volume)) ? [name] : [];
+    return values.some((value) => present.includes(value)) ? [name] : [];
   });
   return [...new Set((await Promise.all(answers)).flat())];
 }
@@ -199,23 +232,24 @@ function vmHostOf({ declared }: Service, node: string): SshHost | undefined {
   return host?.kind === "ssh" && host.resource && !host.gone ? host : undefined;
 }
 
-/** Describes volumes on nodes. A serial is empty if `holdersIn` does not know the node's VM. */
+/** Describes stores on nodes. A serial is empty if `holdersIn` does not know the node's VM. */
 async function dataOn(
   service: Service,
   nodes: readonly string[],
-  volumes: readonly string[],
+  stores: readonly Store[],
   holdersIn: typeof holdersOf,
 ): Promise<KeptData[]> {
   const { name: component } = service;
   const ofNodes = nodes.map(async (node) => {
     const host = vmHostOf(service, node);
-    const serial = host ? ((await holdersIn(host)).volume ?? "") : NODE_PREFIX + node;
-    return volumes.map((volume): KeptData => {
-      const what = `the volume ${volume} of the service ${component}`;
-      return { component, kind: "volume", what, host: node, serial };
+    const holders = host && (await holdersIn(host));
+    return stores.map(({ kind, value }): KeptData => {
+      const what = `the ${kind} ${value} of the service ${component}`;
+      const serial = holders ? (holders[kind] ?? "") : NODE_PREFIX + node;
+      return { component, kind, what, host: node, serial };
     });
   });
-  return volumes.length === 0 ? [] : (await Promise.all(ofNodes)).flat();
+  return stores.length === 0 ? [] : (await Promise.all(ofNodes)).flat();
 }
 
 async function onReplacedVms(service: Service, former: readonly KeptData[]): Promise<KeptData[]> {
@@ -232,10 +266,10 @@ async function recordPlace(
   situation: Situation,
   node: string | undefined,
 ): Promise<pulumi.Resource> {
-  const { component, name, declared, volumes, recorded } = situation;
+  const { component, name, declared, stores, recorded } = situation;
   const nodes = node ? [node] : declared.map(({ nodeName }) => nodeName);
-  const data = await dataOn(situation, nodes, volumes ?? [], holdersOf);
-  const isKnown = node !== undefined && volumes && data.every(({ serial }) => serial !== "");
+  const data = await dataOn(situation, nodes, stores ?? [], holdersOf);
+  const isKnown = node !== undefined && stores && data.every(({ serial }) => serial !== "");
   if (isKnown) return recordData(component, name, { data, node });
   // In an update, the serial of a VM is unknown only if `--target` skips that VM.
   if (!pulumi.runtime.isDryRun())

@@ -28,7 +28,7 @@ describe("a container on one of two hosts", function () {
   afterEach(async () => {
     await two.stack.destroy();
     await two.stack.removeConfig("dockernet:discardData");
-    await two.onEach("docker volume rm --force rows");
+    await two.onEach("docker volume rm --force rows new");
   });
   after(() => two?.remove());
 
@@ -92,6 +92,21 @@ describe("a container on one of two hosts", function () {
       naming(two.addressOf("b"), "rows")({ message: await two.refusal(programOn("a")) });
     });
   }
+
+  it("gets a volume of another name only if that volume exists, or the loss is accepted", async () => {
+    const withVolume = (name: string) =>
+      withOptions("a", { ...database, volume: { name, path: "/data" } });
+    await two.up(withVolume("rows"));
+    let message = "";
+    await untouched(async () => {
+      message = await two.refusal(withVolume("new"));
+    });
+    naming("rows-to-new")({ message });
+    await two.accept(message);
+    await two.up(withVolume("new"));
+    await two.up(withVolume("rows"));
+    await two.unchanged(withVolume("rows"));
+  });
 
   it("moves without a question if it has no data", async () => {
     await two.up(withOptions("a", stateless));

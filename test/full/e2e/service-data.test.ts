@@ -18,6 +18,7 @@ const ROWS = { name: "rows", path: "/data" };
 describe("a swarm service on two nodes", function () {
   this.timeout(400_000);
   const service = { serviceName: "db", image: IMAGES[0], stayUpSec: 1 };
+  const stateless = { replicas: 1, removeVolumes: true };
   let two: TwoHosts;
   let former: typeof current;
 
@@ -120,12 +121,65 @@ describe("a swarm service on two nodes", function () {
     await two.unchanged(moved);
   });
 
-  it("keeps its task when it gets another Pulumi name, first without and then with an alias", async () => {
-    await two.up(withService({ replicas: 1 }));
+  it("of 1.5.0 with its image's VOLUME is refused, and keeps its task with removeVolumes", async () => {
+    const args = { replicas: 1, constraints: ["node.role==worker"] };
+    await two.up(ofLastRelease(args));
+    await inTask("b", "echo lost >/data/file");
     const before = await tasks();
-    const message = await two.refusal(withService({ replicas: 1 }, "store"));
+    const edited = { ...args, environment: { VERSION: "2" } };
+    naming("/data", "removeVolumes")({ message: await two.refusal(withService(edited)) });
+    const named = withService({ ...args, volume: ROWS });
+    naming("anonymous-to-rows")({ message: await two.refusal(named) });
+    await two.up(withService({ ...args, removeVolumes: true }));
+    assert.deepEqual(await tasks(), before);
+
+    await two.up(withService({ ...edited, removeVolumes: true }));
+    assert.equal(await inTask("b", "ls /data"), "");
+  });
+
+  it("fails its first update if a VOLUME is in an image that only arrives with the task", async () => {
+    const image = "dockernet-test/late";
+    const late = withService({ image, replicas: 1, constraints: ["node.role==worker"] });
+    const update = assert.rejects(two.up(late), naming("/data", "removeVolumes"));
+    await eventually(() => two.on("a", "docker service inspect db"), 180_000);
+    await two.on("b", `docker tag ${IMAGES[0]} ${image}`);
+    await update;
+    await two.up(withService({ image, ...stateless, constraints: ["node.role==worker"] }));
+  });
+
+  it("of 1.5.0 stays with its writable folder, which a new service must choose", async () => {
+    await two.onEach("mkdir -p /srv/rows");
+    const mounts = [{ type: "bind", source: "/srv/rows", target: "/data" } as const];
+    const args = { mounts, replicas: 1 };
+    naming("a, b", "dataNode")({ message: await two.refusal(withService(args)) });
+
+    await two.up(ofLastRelease({ ...args, constraints: ["node.role==worker"] }));
+    const before = await tasks();
+    await two.up(withService(args));
+    assert.deepEqual(await tasks(), before);
+    await two.unchanged(withService(args));
+    const moved = withService({ ...args, constraints: ["node.role==manager"] });
+    naming("/srv/rows", "discardData")({ message: await two.refusal(moved) });
+  });
+
+  it("gets a volume of another name only if that volume exists, or the loss is accepted", async () => {
+    const withVolume = (name: string) => withService({ volume: { ...ROWS, name } });
+    await two.up(withVolume("rows"));
+    await two.on("b", "docker volume create new");
+    const refusal = await two.refusal(withVolume("new"));
+    naming("rows-to-new")({ message: refusal });
+    await two.accept(refusal);
+    await two.up(withVolume("new"));
+    await two.unchanged(withVolume("new"));
+    await two.up(withVolume("rows"));
+  });
+
+  it("keeps its task when it gets another Pulumi name, first without and then with an alias", async () => {
+    await two.up(withService(stateless));
+    const before = await tasks();
+    const message = await two.refusal(withService(stateless, "store"));
     naming("store", "aliases", '{ name: "db" }')({ message });
-    const renamed = withService({ replicas: 1 }, "store", { aliases: [{ name: "db" }] });
+    const renamed = withService(stateless, "store", { aliases: [{ name: "db" }] });
     await two.up(renamed);
     assert.deepEqual(await tasks(), before);
     await two.unchanged(renamed);
@@ -143,7 +197,8 @@ describe("a swarm service on two nodes", function () {
       const { clusterId } = new current.SwarmCluster("swarm", { nodes });
       const inSwarm = { manager: named(manager), clusterId };
       const { networkName } = new current.SwarmNetwork("net", { networkName: "net", ...inSwarm });
-      new current.SwarmService("db", { ...service, ...inSwarm, networks: [networkName] });
+      const attached = { networks: [networkName], removeVolumes: true };
+      new current.SwarmService("db", { ...service, ...inSwarm, ...attached });
     };
     await two.up(onManager("a"));
     const before = await tasks();

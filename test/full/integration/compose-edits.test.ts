@@ -125,6 +125,33 @@ describe("later deploys of a Compose project on the local engine", function () {
     await sh(`docker volume rm ${volume}`);
   });
 
+  it("refuses a renamed volume until the data is copied, or the loss is accepted", async () => {
+    const { name } = shop;
+    const mount = (key: string) =>
+      shop.write({
+        services: { db: { ...sleeper, volumes: [`${key}:/data`] } },
+        volumes: { [key]: null },
+      });
+    mount("data");
+    await shop.up();
+    await shop.exec("db", "echo row >/data/rows");
+    const before = await shop.runs();
+    mount("copy");
+    naming(`shop@${name}_data-to-${name}_copy`)(await shop.failure("preview"));
+    await shop.failure();
+    assert.equal(await shop.runs(), before);
+    await sh(`docker stop ${name}-db-1
+      docker run --rm -v ${name}_data:/from -v ${name}_copy:/to ${image} cp -a /from/. /to`);
+    await shop.up();
+    assert.equal(await shop.exec("db", "cat /data/rows"), "row");
+
+    mount("empty");
+    const value = `shop@${name}_copy-to-${name}_empty`;
+    await shop.stack.setConfig("dockernet:discardData", { value });
+    await shop.up();
+    assert.equal(await shop.exec("db", "ls /data"), "");
+  });
+
   it("refuses a second clone whose ./data is another folder, and keeps the data with hostFolder", async () => {
     const model = { services: { db: { ...sleeper, volumes: ["./data:/data"] } } };
     const hostFolder = shop.folder;

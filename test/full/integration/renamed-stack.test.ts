@@ -57,6 +57,9 @@ describe("a renamed stack whose program names a volume after the stack", functio
     assert.equal(await run("docker", ["exec", name, "ls", "/data"]), "row");
     await unchanged({ stack });
     await stack.removeConfig("volume");
+    const loss = `it@${name}-old-to-${name}-new`;
+    await assert.rejects(stack.preview(), naming(loss));
+    await stack.setConfig("dockernet:discardData", { value: loss });
     await stack.up();
     assert.equal(await run("docker", ["exec", name, "ls", "/data"]), "");
   });
@@ -87,6 +90,16 @@ describe("a renamed stack whose program names a volume after the stack", functio
       await stack.up();
       assert.equal(await redisOf("new", "get", "row"), "6");
       await unchanged({ stack });
+
+      await stack.removeConfig("hitsNamesVolume");
+      const loss = `hits-redis@${name}-old-to-${name}-new`;
+      await assert.rejects(stack.preview(), naming(loss));
+      await assert.rejects(stack.up(), naming(loss));
+      assert.equal(await redisOf("new", "get", "row"), "6");
+      await stack.setConfig("dockernet:discardData", { value: loss });
+      await stack.preview();
+      await stack.up();
+      assert.equal(await volumes(), `${name}-new`);
       await stack.destroy();
       assert.equal(await volumes(), "");
     });

@@ -252,6 +252,11 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ stopGraceSec: -1 }, "-1"],
     [{ job: true, restart: "always" }, "job"],
     [{ mounts: [{ target: "data" }] }, '"data"'],
+    [{ mounts: [{ target: "/data" }] }, "removeVolumes"],
+    [
+      { mounts: [{ type: "bind", source: "/srv", target: "/d" }], replicas: 2, maxPerNode: 1 },
+      "readOnly",
+    ],
   ],
 };
 

@@ -80,10 +80,18 @@ export const SwarmRolesRecord = defineRecord({
 /** The step `SWARM-role-of-NODE`, which every node but the first manager has. */
 export const SwarmRoleRecord = defineRecord({ component, fields: { role: text("ROLE") } });
 
+interface StoredMount {
+  readonly Type: "volume" | "bind" | "tmpfs";
+  readonly Source?: string;
+  readonly Target: string;
+  readonly ReadOnly?: boolean;
+}
+
 interface StoredSpec {
   readonly TaskTemplate: {
     readonly ContainerSpec: {
-      readonly Mounts?: readonly { Type: string; Source?: string; ReadOnly?: boolean }[];
+      readonly Image: string;
+      readonly Mounts?: readonly StoredMount[];
     };
   };
 }
@@ -94,9 +102,14 @@ export const SwarmServiceRecord = defineRecord({
   fields: { owner: OWNER, formerOwner: FORMER_OWNER, spec: text("SPEC") },
   convert: (service) => {
     const { TaskTemplate }: StoredSpec = JSON.parse(service.spec);
-    const writable = (TaskTemplate.ContainerSpec.Mounts ?? []).filter(({ ReadOnly }) => !ReadOnly);
-    const volumes = writable.flatMap(({ Type, Source }) => (Type === "volume" && Source) || []);
-    return { ...service, volumes };
+    const { Image: image, Mounts = [] } = TaskTemplate.ContainerSpec;
+    const mounts = Mounts.map(({ Type, Source, Target, ReadOnly }) => ({
+      type: Type,
+      source: Source,
+      target: Target,
+      readOnly: ReadOnly,
+    }));
+    return { ...service, image, mounts };
   },
 });
 export type SwarmServiceRecord = ValuesOf<typeof SwarmServiceRecord>;

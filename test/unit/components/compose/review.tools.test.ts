@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Project } from "../../../../components/compose/read/readProject.ts";
+import { lostByRenames } from "../../../../components/compose/review/renamedVolumes.ts";
 import { MACHINE_LABEL } from "../../../../components/internal/util/identity.ts";
 import { causeOf } from "../../../../components/internal/util/userError.ts";
 import { naming } from "../../../support/assertions.ts";
@@ -16,6 +17,7 @@ import { readFile, writeProject } from "../../../support/compose/projects.ts";
 import {
   ANONYMOUS,
   deployed,
+  historyIn,
   MANAGED,
   OWN_STACK,
   planOf,
@@ -593,6 +595,41 @@ describe("the review of a Compose plan", function () {
       assert.ok(refusalCount > 150, `${refusalCount}`);
     });
   }
+});
+
+describe("the volumes that a service loses to a volume of another name", function () {
+  this.timeout(60_000);
+  const volumes = { data: null, new: null };
+  const withMount = (mount: string) => shop({ db: mounting(mount) }, { volumes });
+  function serialsLost(project: Project, world: Setting): string[] {
+    const plan = planOf(project, world);
+    const context = { plan, history: historyIn(world), facts: world.facts };
+    const lost = plan.sites.flatMap((site) => lostByRenames({ ...context, site }, "shop"));
+    return lost.map(({ serial }) => serial);
+  }
+
+  for (const [before, after, expected] of [
+    ["data:/data", "new:/data/", ["shop_data-to-shop_new"]],
+    ["/data", "new:/data", [`${ANONYMOUS}-to-shop_new`]],
+    ["data:/data", "data:/other", []],
+    ["data:/data", "new:/other", []],
+    ["data:/data:ro", "new:/data:ro", []],
+  ] as const) {
+    it(`are [${expected}] if ${before} becomes ${after}`, () => {
+      assert.deepEqual(serialsLost(withMount(after), deployed(withMount(before))), expected);
+    });
+  }
+
+  it("are the same if the container was removed by hand", () => {
+    const { state, facts } = deployed(withMount("data:/data"));
+    const world = { state, facts: { ...facts, containers: [] } };
+    assert.deepEqual(serialsLost(withMount("new:/data"), world), ["shop_data-to-shop_new"]);
+  });
+
+  it("are none if the new volume exists", () => {
+    const world = deployed(shop({ db: DATA, other: mounting("new:/data") }, { volumes }));
+    assert.deepEqual(serialsLost(withMount("new:/data"), world), []);
+  });
 });
 
 describe("the review of keys that depend on the engine", function () {
