@@ -54,7 +54,8 @@ export interface ServiceOfClusterArgs extends Omit<SwarmServiceArgs, "manager" |
  * const connection = { host: "10.0.0.11", hostKey: "ssh-ed25519 AAAA…" };
  * const cluster = new SwarmCluster("swarm", { hosts: { node1: { kind: "ssh", connection } } });
  * const capabilities = ["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"];
- * const nginx = { image: "nginx:1.30-alpine", capabilities, publish: [{ port: 8080, containerPort: 80 }] };
+ * const publish = [{ address: "0.0.0.0", port: 8080, containerPort: 80 }];
+ * const nginx = { image: "nginx:1.30-alpine", capabilities, publish };
  * new SwarmService("web", { serviceName: "web", cluster, ...nginx });
  * ```
  */

@@ -35,6 +35,11 @@ export interface ServicePolicy {
 
 /** A published port of a service, or a range of ports. */
 export interface ServicePort {
+  /**
+   * Must be `0.0.0.0`, because Swarm mode listens on all addresses of a host, and bypasses firewalls
+   * such as ufw. Containers on the service's networks need no published port.
+   */
+  readonly address: string;
   /** The port to publish on the hosts, 1 to 65535. */
   readonly port: number;
   /** Port inside the containers, 1 to 65535. */
@@ -53,8 +58,7 @@ export interface ServicePort {
   /**
    * How the port is published. With `host`, only the hosts that run a task accept connections, each
    * for its own task. With `ingress` (the routing mesh), every node of the swarm accepts
-   * connections for any task, which needs `ip_vs` in the kernel. Both modes listen on all addresses
-   * of a host.
+   * connections for any task, which needs `ip_vs` in the kernel.
    * @default "host"
    */
   readonly mode?: "host" | "ingress";

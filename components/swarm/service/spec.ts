@@ -8,7 +8,7 @@ import {
 } from "../../container/args/parts.ts";
 import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
 import { amountProblem, wholeNumberProblem } from "../../internal/util/numbers.ts";
-import type { ServicePolicy, SwarmServiceArgs } from "./args.ts";
+import type { ServicePolicy, ServicePort, SwarmServiceArgs } from "./args.ts";
 import {
   fileLine,
   fileReference,
@@ -62,6 +62,7 @@ export function serviceProblem(shape: ResolvedServiceArgs): string | undefined {
     stopGraceProblem(shape.stopGraceSec) ??
     healthcheckProblem(shape.healthcheck) ??
     publishProblem(publish) ??
+    addressProblem(publish) ??
     mountProblem(mountsOf(shape)) ??
     (mayLoseVolumes(shape)
       ? undefined
@@ -115,6 +116,15 @@ function settingsProblem({
   return (
     constraint &&
     `expected a constraint such as node.labels.disk==ssd, got ${JSON.stringify(constraint)}`
+  );
+}
+
+function addressProblem(publish: readonly ServicePort[]): string | undefined {
+  const unconfirmed = publish.find(({ address }) => address !== "0.0.0.0");
+  if (!unconfirmed) return undefined;
+  return (
+    `Swarm mode publishes the port ${unconfirmed.port} on all addresses of a host, also past ufw. ` +
+    'Give a public port address: "0.0.0.0", and remove a port that only containers use'
   );
 }
 

@@ -184,7 +184,7 @@ function hitCounter(
       image: shared.imageOnAll("web", hosts),
       replicas: Math.max(alive.length, 1),
       maxPerNode: 1,
-      publish: isPublished ? [{ port, containerPort: WEB.port }] : [],
+      publish: isPublished ? [{ address: EVERY_ADDRESS, port, containerPort: WEB.port }] : [],
       environment: { ...variables, ...WEB.environment },
       healthcheck: WEB.healthcheck,
     },

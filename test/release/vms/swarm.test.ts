@@ -131,7 +131,9 @@ describe("Swarm mode on kernels with ip_vs and ESP, on two virtual machines of D
       healthcheck: HEALTH,
       healthTimeoutSec: 300,
     };
-    const published = (port: number) => [{ port, containerPort: 8000, mode: "ingress" as const }];
+    const published = (port: number) => [
+      { address: "0.0.0.0", port, containerPort: 8000, mode: "ingress" as const },
+    ];
     const both = { serviceName: "web", replicas: 2, maxPerNode: 1, publish: published(WEB_PORT) };
     const alone = {
       serviceName: "single",

@@ -247,6 +247,8 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ replicas: 0 }, "replica"],
     [{ publish: [{ port: 0, containerPort: 80 }] }, "65535"],
     [{ publish: [{ port: 80, containerPort: 80, mode: "ingress" }] }, "vip"],
+    [{ publish: [{ port: 6379, containerPort: 6379 }] }, "0.0.0.0"],
+    [{ publish: [{ address: "127.0.0.1", port: 6379, containerPort: 6379 }] }, "0.0.0.0"],
     [{ constraints: ["ssd"] }, '"ssd"'],
     [{ rollback: { failureAction: "rollback" } }, "rollback"],
     [{ stopGraceSec: -1 }, "-1"],

@@ -106,7 +106,7 @@ const INPUTS: Readonly<Record<string, object>> = {
     manager: SSH,
     clusterId: "c",
     image: "sha256:0",
-    publish: [{ port: 80, containerPort: 80 }],
+    publish: [{ address: "0.0.0.0", port: 80, containerPort: 80 }],
   },
   VethPair: { ends: ENDS },
 };

@@ -177,7 +177,7 @@ describe("the components of Swarm mode", () => {
       environment: { B: "2", A: "1" },
       capabilities: ["CHOWN"],
       volume: { name: "v", path: "/data" },
-      publish: [{ port: 8080, containerPort: 80, mode: "ingress" }],
+      publish: [{ address: "0.0.0.0", port: 8080, containerPort: 80, mode: "ingress" }],
       update: { parallelism: 2, delaySec: 3, order: "start-first" },
     };
     const stored = {
@@ -226,7 +226,9 @@ describe("the components of Swarm mode", () => {
 
   it("a service takes the same ports, mounts, capabilities and limits as a Container", () => {
     const { TaskTemplate: task, EndpointSpec: endpoint } = specOf({
-      publish: [{ port: 53, containerPort: 1053, lastPort: 54, protocol: "udp" }],
+      publish: [
+        { address: "0.0.0.0", port: 53, containerPort: 1053, lastPort: 54, protocol: "udp" },
+      ],
       volume: { name: "v", path: "/v", labels: { a: "b" } },
       mounts: [
         { type: "bind", source: "/etc", target: "/e", readOnly: true },
@@ -278,7 +280,7 @@ describe("the components of Swarm mode", () => {
   });
 
   it("a rolling update of tasks with host ports pauses 10 s by default, for a load balancer's sake", () => {
-    const host = { port: 8080, containerPort: 80 };
+    const host = { address: "0.0.0.0", port: 8080, containerPort: 80 };
     const shape = { update: {}, publish: [host], replicas: 2 };
     assert.equal(updateDelaySec(shape), 10);
     assert.equal(updateDelaySec({ ...shape, replicas: undefined }), 10);
