@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
-import { askToProceed, isAtTerminal } from "./commands/terminal/confirm.ts";
+import { askToProceed } from "./commands/terminal/confirm.ts";
 import { connectionInstructions } from "./commands/terminal/directions.ts";
 import {
   findingsBeforeUp,
@@ -62,7 +62,7 @@ await main(async () => {
   console.log(`\n${report(findingsBeforeUp(findings))}\n`);
   if (hasProblem(findings)) return 1;
   if (!(await hasStack(environment))) await createPulumiStack(environment);
-  if (isAtTerminal() && !yes) await confirmDataLoss(environment);
+  if (!yes) await confirmDataLoss(environment);
   const code = await up(environment);
   if (code !== 0) {
     const causes = await runDoctor(environment);

@@ -76,6 +76,12 @@ describe("a running environment keeps its data", function () {
     assert.deepEqual(await problems(), ["settings"]);
   });
 
+  it("npm start without a terminal stops before it deletes data", async () => {
+    lab.settle({ labs: ["swarm"], swarm: { services: false } });
+    const start = run("npm", ["start", "--", lab.name], { cwd: PROJECT, env: lab.env });
+    await assert.rejects(start, { code: 1, stdout: / hits\b.*--yes/s });
+  });
+
   it("npm start asks at a terminal before it deletes data, and stops if the user declines", async () => {
     lab.settle({ labs: ["swarm"], swarm: { services: false, pool: "10.21.0.0/16" } });
     const atTerminal = [

@@ -18,9 +18,10 @@ export function itOutlivesNodes(pair: FreshPair): void {
     });
   /** Deploys the environment as `npm start` does, and fails if any check fails. */
   const start = () =>
-    run(process.execPath, ["lab/start.ts", lab().name], { cwd: PROJECT, env: lab().env }).catch(
-      ({ stdout, stderr }) => assert.fail(stdout + stderr),
-    );
+    run(process.execPath, ["lab/start.ts", lab().name, "--yes"], {
+      cwd: PROJECT,
+      env: lab().env,
+    }).catch(({ stdout, stderr }) => assert.fail(stdout + stderr));
   const nodes = (on: string) => hosts().on(on, "docker node ls --format '{{.Hostname}}'");
   const swarmId = (on: string) => hosts().on(on, "docker info --format '{{.Swarm.Cluster.ID}}'");
   const redis = (on: string, words: string) =>

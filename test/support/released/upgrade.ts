@@ -153,7 +153,8 @@ export function describeUpgrade({
       const announced = steps.filter(({ op }) => op === "replace");
       // Only older releases have images that an upgrade replaces.
       const processes = isNewest && (await processIds(environment));
-      const printed = await clone.shell(`npm start -- ${environment}`);
+      // An older release's steps may be replaced, which npm start takes for a loss of data.
+      const printed = await clone.shell(`npm start -- ${environment} ${isNewest ? "" : "--yes"}`);
       if (isNewest) assert.equal(await processIds(environment), processes);
       assert.match(printed, /^[1-9]\d* passed, 0 failed$/m);
       const made = [...printed.matchAll(/^ \+- \S+:(\w+ \S+) replaced/gm)].map(([, each]) => each);
