@@ -5,7 +5,7 @@ services:
     ports: ["0.0.0.0:${PORT}:80"]
     # With PROXY_REPLICAS=0, visitors stay out while you restore the database.
     deploy: {replicas: "${PROXY_REPLICAS:-1}"}
-    volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
+    configs: [{source: nginx, target: /etc/nginx/nginx.conf}]
     depends_on: {nginx-test: {condition: service_completed_successfully}}
     networks: [front]
     restart: always
@@ -13,7 +13,7 @@ services:
   nginx-test:
     image: ${NGINX_IMAGE:-nginx:1.30-alpine}
     command: [nginx, -t]
-    volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
+    configs: [{source: nginx, target: /etc/nginx/nginx.conf}]
     networks: [front]
   web:
     build:
@@ -38,3 +38,6 @@ networks:
   back: {internal: true}
 volumes:
   data:
+configs:
+  # Each container gets its own copy, so a rejected file never reaches the running proxy.
+  nginx: {file: ./nginx.conf}

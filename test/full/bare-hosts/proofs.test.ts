@@ -103,9 +103,10 @@ describe("a project from the template, whose network or release is broken", func
     await owner.runs(`git checkout .; ${UP}`);
   });
 
-  it("keeps the site up when a semicolon is missing in nginx.conf", async () => {
+  it("keeps the site up when a semicolon is missing in nginx.conf, also after a restart of the proxy", async () => {
     naming("nginx.conf:")(await failedUp("sed -i 's/listen 80;/listen 80/' nginx.conf"));
-    assert.equal(await site(), 2);
+    await hosts().on("h1", "docker restart shop-production-proxy-1");
+    await eventually(async () => assert.equal(await site(), 2));
   });
 
   it("fails a release that answers 500 with the exception, and takes the revert", async () => {
