@@ -36,6 +36,7 @@ export async function shopOwnerOn(
   const answers = ["dbPassword=a-password", `port=${port}`, ...privateAddressAnswers(hosts)];
   // Stacks of the same name would claim the same containers.
   await createShop(owner, hosts, answers, `port${port}`);
+  await owner.runs("pulumi config set --secret dbPassword a-password");
   return owner;
 }
 

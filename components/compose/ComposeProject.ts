@@ -15,9 +15,9 @@ import { type ComposeContainer, containerOutputs } from "./declare/outputs.ts";
 import { digestsIn, historyOf, type SettingsDigests } from "./plan/history.ts";
 import { checkExpectations, refuseWrongExpectations } from "./prove/expect/check.ts";
 import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./read/command.ts";
-import { type Project, readProject } from "./read/readProject.ts";
+import { type Project, readProject, throwIfComposeProblems } from "./read/readProject.ts";
 import { variableTexts } from "./read/variables/inputs.ts";
-import { plainSecretWarnings } from "./read/variables/plainSecrets.ts";
+import { plainSecretProblems } from "./read/variables/plainSecrets.ts";
 import { chooseImages } from "./review/images/choose.ts";
 import { preflight } from "./review/preflight.ts";
 
@@ -72,8 +72,8 @@ export class ComposeProject extends pulumi.ComponentResource {
     const declared = declareChildrenAsync(this, async () => {
       const project = await reading;
       await refuseWrongExpectations(project.model, args);
-      const warnings = [...project.warnings, ...(await plainSecretWarnings(variables))];
-      for (const warning of warnings) void logWarning(warning, this);
+      throwIfComposeProblems(await plainSecretProblems(variables));
+      for (const warning of project.warnings) void logWarning(warning, this);
       const recorded = historyOf(await possibleUrns(this), await recordedState());
       const context = await withVms({ component: this, name, args, opts, history: recorded });
       const { history } = context;

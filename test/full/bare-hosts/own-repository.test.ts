@@ -59,8 +59,15 @@ describe("a project from the template, on two bare hosts behind NAT", function (
     await hosts?.remove();
   });
 
-  it("refuses a NATed address in the preview, and lists the host's own address", async () => {
+  it("refuses a password in plain text, with a command that encrypts the password", async () => {
     await createShop(first, hosts, [`dbPassword=${PASSWORD}`]);
+    const { code, printed } = await first.tries("pulumi preview");
+    assert.notEqual(code, 0);
+    await inShop(/pulumi config get .*/.exec(printed)?.[0] ?? assert.fail(printed));
+    assert.ok(!(await inShop("cat Pulumi.production.yaml")).includes("$ecret"));
+  });
+
+  it("refuses a NATed address in the preview, and lists the host's own address", async () => {
     const { code, printed } = await first.tries("pulumi preview");
     assert.notEqual(code, 0);
     for (const [index, { name, address }] of hosts.settings.entries())
@@ -71,12 +78,6 @@ describe("a project from the template, on two bare hosts behind NAT", function (
       )({ message: printed });
     const settings = privateAddressAnswers(hosts).map((answer) => `--plaintext ${answer}`);
     await inShop(`pulumi config set-all ${settings.join(" ")}`);
-  });
-
-  it("warns of a password in plain text, with a command that encrypts the password", async () => {
-    const printed = await inShop("pulumi preview");
-    await inShop(/pulumi config get .*/.exec(printed)?.[0] ?? assert.fail(printed));
-    assert.ok(!(await inShop("cat Pulumi.production.yaml")).includes("$ecret"));
   });
 
   it("deploys production, with the password only as a secret", async () => {

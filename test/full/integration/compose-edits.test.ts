@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
 import fc from "fast-check";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
@@ -150,6 +151,19 @@ describe("later deploys of a Compose project on the local engine", function () {
     await shop.stack.setConfig("dockernet:discardData", { value });
     await shop.up();
     assert.equal(await shop.exec("db", "ls /data"), "");
+  });
+
+  it("refuses a secret variable until its setting is encrypted", async () => {
+    const value = "a-plain-password";
+    shop.write({ services: { db: { ...sleeper, environment: ["PASSWORD"] } } });
+    shop.args = { variables: { PASSWORD: pulumi.secret(value) } };
+    await shop.stack.setConfig("password", { value });
+    const refusal = await shop.failure("preview");
+    naming("--secret compose:password")(refusal);
+    assert.ok(!refusal.message.includes(value));
+    await shop.stack.setConfig("password", { value, secret: true });
+    await shop.up();
+    assert.equal(await shop.exec("db", "printenv PASSWORD"), value);
   });
 
   it("refuses a second clone whose ./data is another folder, and keeps the data with hostFolder", async () => {

@@ -31,12 +31,7 @@ const ANSWERS = {
 };
 
 /** Runs a project under Pulumi's mocks, with this checkout as the package dockernet. */
-async function runProject({
-  files = TEMPLATE,
-  project = "shop",
-  answers = {},
-  isEncrypted = true,
-}) {
+async function runProject({ files = TEMPLATE, project = "shop", answers = {} }) {
   const folder = scratchFolder();
   const program = String(files["index.ts"])
     .replace('"dockernet"', JSON.stringify(join(PROJECT, "components/index.ts")))
@@ -51,10 +46,7 @@ async function runProject({
     `${project}:${key}`,
     value,
   ]);
-  pulumi.runtime.setAllConfig(
-    Object.fromEntries(settings),
-    isEncrypted ? [`${project}:dbPassword`] : [],
-  );
+  pulumi.runtime.setAllConfig(Object.fromEntries(settings), [`${project}:dbPassword`]);
   const messages: string[] = [];
   // Under Pulumi's mocks, pulumi.log writes to the console.
   for (const level of ["log", "warn"] as const)
@@ -85,16 +77,10 @@ describe("a project from template-hosts", () => {
     assert.doesNotMatch(messages, /dbPassword|publishAddress/);
   });
 
-  it("names a password in plain text and a port on the loopback, once each", async () => {
-    const program = String(TEMPLATE["index.ts"]).replace(/publishAddress.*/, "");
-    const { messages } = await runProject({
-      files: { ...TEMPLATE, "index.ts": program },
-      isEncrypted: false,
-    });
-    assert.deepEqual(messages.match(/--secret \S+|publishAddress|a-password/g), [
-      "--secret shop:dbPassword",
-      "publishAddress",
-    ]);
+  it("names a port on the loopback once", async () => {
+    const file = String(TEMPLATE["compose.yaml"]).replace("0.0.0.0:", "");
+    const { messages } = await runProject({ files: { ...TEMPLATE, "compose.yaml": file } });
+    assert.deepEqual(messages.match(/publishAddress|a-password/g), ["publishAddress"]);
   });
 
   it("names the volume after the setting appProjectName, as does a project of 1.2.0 with the printed edit", async () => {
