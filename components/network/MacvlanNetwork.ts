@@ -1,9 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
+import { engineOf } from "../host/engine/engine.ts";
 import type { Host } from "../host/machines/host.ts";
 import { optionsOnHost } from "../host/optionsOnHost.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
+import { gated } from "../internal/pulumi/gated.ts";
 import { labelInputs } from "../internal/pulumi/labels.ts";
+import { possibleUrns, refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { recordedChild } from "../internal/state/fromSdk.ts";
 import { interfaceNameProblem } from "../internal/util/kernelNames.ts";
 import { declareNetwork, NETWORK_TYPE } from "./docker/declareNetwork.ts";
 import { networkOutputs } from "./docker/outputs.ts";
@@ -42,7 +46,7 @@ export interface MacvlanNetworkArgs {
    * IPv4 range within the subnet from which the engine allocates addresses. Choose a range without
    * the addresses of other machines and without the LAN's DHCP pool, because the engine does not
    * know that those addresses are taken.
-   * @default - the subnet
+   * @default - the subnet, but only for a network that exists already
    */
   readonly ipRange?: pulumi.Input<string>;
   /**
@@ -87,7 +91,7 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
   constructor(name: string, args: MacvlanNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     const placed = optionsOnHost(args.host, opts);
     super("dockernet:index:MacvlanNetwork", name, {}, componentOptions(placed, [], NETWORK_TYPE));
-    const { networkName, ipRange, mode = "bridge" } = args;
+    const { ipRange, mode = "bridge" } = args;
     const parent = checked(this, args.parent, interfaceNameProblem);
     const pools = checked(
       this,
@@ -95,6 +99,10 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
       poolProblem,
     ).apply(poolsOf);
 
+    const networkName =
+      ipRange === undefined
+        ? gated(args.networkName, refuseNewNetwork(this, args.networkName))
+        : args.networkName;
     const network = declareNetwork(
       this,
       name,
@@ -115,6 +123,22 @@ export class MacvlanNetwork extends pulumi.ComponentResource {
     this.gateway = outputs.gateway;
     this.registerOutputs(outputs);
   }
+}
+
+/** Throws unless the network exists already, because a range would replace an existing network. */
+async function refuseNewNetwork(
+  component: pulumi.Resource,
+  networkName: pulumi.Input<string>,
+): Promise<void> {
+  if (await recordedChild(await possibleUrns(component), NETWORK_TYPE)) return;
+  // The program may import the network, or adopt it through an alias.
+  const [engine, name] = await Promise.all([engineOf(component), valueIfKnown(networkName)]);
+  const networks = await engine?.networks().catch(() => []);
+  if (networks?.some(({ Name }) => Name === name)) return;
+  const problem =
+    "without ipRange, containers would get addresses that other machines of the LAN may have. " +
+    "Set ipRange to a part of the subnet that neither those machines nor the DHCP server use";
+  throw refusal(problem, component);
 }
 
 const modeProblem = (mode: string): string | undefined =>

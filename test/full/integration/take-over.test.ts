@@ -13,6 +13,7 @@ import {
   type BridgeNetworkArgs,
 } from "../../../components/network/BridgeNetwork.ts";
 import { NETWORK_TYPE } from "../../../components/network/docker/declareNetwork.ts";
+import { MacvlanNetwork } from "../../../components/network/MacvlanNetwork.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "../../support/container/rig.ts";
@@ -178,6 +179,28 @@ describe("taking over an existing container or network", function () {
       assert.deepEqual((await rig.preview(component({ gateway: hostAddress(subnet, 9) }))).steps, [
         "replace net",
       ]);
+    });
+
+    it("refuses a new macvlan without ipRange, and keeps an existing macvlan without a range", async () => {
+      await rig.stack.destroy();
+      const parent = `mv${process.pid}`;
+      const macvlan = (opts?: pulumi.ComponentResourceOptions): Program => ({
+        instead: () => new MacvlanNetwork("net", { networkName: rig.name, subnet, parent }, opts),
+      });
+      await assert.rejects(rig.preview(macvlan()), naming("ipRange"));
+      await run("ip", ["link", "add", parent, "type", "bridge"]);
+      try {
+        const options = ["-o", `parent=${parent}`, "-o", "macvlan_mode=bridge", "--subnet", subnet];
+        const id = await rig.docker("network", "create", "-d", "macvlan", ...options, rig.name);
+        await rig.up(
+          macvlan({ transformations: [addOptionsToType(NETWORK_TYPE, { import: id })] }),
+        );
+        await rig.unchanged(macvlan());
+        assert.equal(await networkId(), id);
+        await rig.stack.destroy();
+      } finally {
+        await run("ip", ["link", "delete", parent]);
+      }
     });
 
     it("still replaces a newly created network together with the resource that supplies its subnet", async () => {

@@ -80,13 +80,14 @@ describe("components", () => {
       networkName: "lan-net",
       parent: "eth1",
       subnet: "172.30.5.0/24",
+      ipRange: "172.30.5.0/24",
     });
     assert.equal(await resolved(lan.gateway), "172.30.5.1");
     assert.deepEqual(inputsOf(seen, NETWORK, "lan"), {
       name: "lan-net",
       driver: "macvlan",
       options: { parent: "eth1", macvlan_mode: "bridge" },
-      ipamConfigs: [{ subnet: "172.30.5.0/24", gateway: "172.30.5.1" }],
+      ipamConfigs: [{ subnet: "172.30.5.0/24", gateway: "172.30.5.1", ipRange: "172.30.5.0/24" }],
     });
     const range = { gateway: "172.30.5.254", ipRange: "172.30.5.64/26", mode: "private" } as const;
     const other = new MacvlanNetwork("other", {

@@ -75,7 +75,7 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ subnet: undefined, gateway: "172.30.5.1" }, "gateway"],
   ],
   MacvlanNetwork: [
-    { ...network, parent: "eth1" },
+    { ...network, parent: "eth1", ipRange: "172.30.5.64/26" },
     ...ON_A_HOST,
     [{ parent: LONG }, LONG],
     [{ mode: "passthru" }, "passthru"],

@@ -74,6 +74,7 @@ const INPUTS: Readonly<Record<string, object>> = {
     parent: "eth0",
     subnet: "192.168.7.0/24",
     gateway: "192.168.7.1",
+    ipRange: "192.168.7.128/25",
   },
   NetworkNamespace: { namespace: "ns", host: { kind: "local" } },
   OutsideHost: {
