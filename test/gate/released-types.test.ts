@@ -10,8 +10,14 @@ import { compileVersions } from "../support/released/types.ts";
 const REPORT = "docs/reference/api.txt";
 const reportAt = (commit: string) => run("git", ["show", `${commit}:${REPORT}`], { cwd: PROJECT });
 
-/** Arguments that accept more than in the newest release. Empty this list at each release. */
-const WIDENED = ["read HitCounterArgs.names", "read HostScriptArgs.script"];
+/** The changelog's changes to the types of the newest release. Empty this list at each release. */
+const ANNOUNCED = [
+  "read HitCounterArgs.names",
+  "read HostScriptArgs.script",
+  "pass ServicePort",
+  "read SwarmService",
+  "pass SwarmServiceArgs.publish",
+];
 
 const CHANGES = [
   ["interface A { a: string }", "interface A { a: string; b?: 1 }", []],
@@ -41,8 +47,8 @@ describe("the exported types", function () {
     });
   });
 
-  it("can be read and passed as in the newest release, apart from the changelog's wider types", () => {
-    assert.deepEqual(breaks("released", "current"), WIDENED);
+  it("can be read and passed as in the newest release, apart from the changelog's changes", () => {
+    assert.deepEqual(breaks("released", "current"), ANNOUNCED);
   });
 
   for (const [index, [former, current, expected]] of CHANGES.entries()) {
