@@ -163,7 +163,7 @@ describe("later deploys of a Compose project on the local engine", function () {
     assert.ok(!refusal.message.includes(value));
     await shop.stack.setConfig("password", { value, secret: true });
     await shop.up();
-    assert.equal(await shop.exec("db", "printenv PASSWORD"), value);
+    assert.equal(await shop.exec("db", "echo $PASSWORD"), value);
   });
 
   it("refuses a second clone whose ./data is another folder, and keeps the data with hostFolder", async () => {
