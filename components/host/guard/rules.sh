@@ -1,16 +1,18 @@
 # shellcheck source-path=components/host/guard
-# Turns the claims on this host into one iptables chain. Each step of a stack that wants the guard
-# has a claim: a file with these lines.
+# Turns the claims on this host into iptables chains. Each step of a stack that wants the guard has
+# a claim: a file with these lines.
 #   port PROTOCOL NUMBER       a port to close
 #   admit SOURCE DESTINATION   senders that may use the ports, at an address of this host
+#   member ADDRESS             a host whose ports the containers of this host must not reach
 #
 # The chain never accepts a packet, so the host's own firewall still judges the admitted packets.
 # restore.sh runs these functions without `set -e`, so each function checks its commands itself.
-. ../library/text.sh
+. ../library/chains.sh
 
 STATE=/var/lib/dockernet-guard
 # The removal of an engine deletes the chains whose names begin with DOCKER, so use lower case.
 CHAIN=dockernet-guard
+PARENT_CHAIN=INPUT
 FIREWALL_PROGRAMS=iptables
 if [ -e /proc/net/if_inet6 ]; then FIREWALL_PROGRAMS="iptables ip6tables"; fi
 
@@ -36,6 +38,32 @@ apply_claims() {
     write_chain "$program" $CHAIN "$admitting_rules$NEWLINE$dropping_rules" || return
     listing=$(print_chain "$program" $CHAIN) || return
     echo "$listing" >"$STATE/$program" || return
+  done
+  dropping_rules=$(print_container_rules "$claims") || return
+  for_containers write_chain iptables $CHAIN "$dropping_rules" || return
+  for_containers print_chain iptables $CHAIN >"$STATE/containers"
+}
+
+# for_containers COMMAND...: runs a function of chains.sh on the chain for forwarded packets. In the
+# table `filter`, Docker would put its own rules in front of that chain.
+for_containers() (
+  TABLE=mangle
+  PARENT_CHAIN=FORWARD
+  "$@"
+)
+
+# print_container_rules CLAIMS: a container's packets leave with this host's address, which the other
+# members admit. So this host must drop the packets that its containers send to the cluster's ports.
+print_container_rules() {
+  local members member bridge
+  members=$(echo "$1" | awk '$1 == "member" && !is_listed[$2]++ { print $2 }') || return
+  echo "-m conntrack --ctstate ESTABLISHED -j RETURN"
+  # This host may route between members, through a bridge that only has a name like Docker's.
+  for member in $members; do echo "-s $member -j RETURN"; done
+  for member in $members; do
+    for bridge in docker0 docker_gwbridge br-+; do
+      print_port_rules "$1" "-i $bridge -d $member -j DROP" || return
+    done
   done
 }
 
@@ -69,41 +97,4 @@ print_admitting_rules() {
   distinct_lines=$(echo "$2" | sort -u) || return
   echo "$distinct_lines" |
     awk -v options="$options" '$1 == "admit" { print "-s", $2, "-d", $3, options }'
-}
-
-# write_chain PROGRAM NAME RULES: replaces a chain's rules in one transaction, so that no packet
-# meets half of the rules, and makes INPUT jump to the chain.
-write_chain() {
-  local program="$1" name="$2" rules="$3"
-  local input_rules commands
-  input_rules=$("$program" --wait -S INPUT) || return
-  commands=$(echo "$rules" | sed "/^\$/d; s/^/-A $name /") || return
-  if ! has_line "$input_rules" "-A INPUT -j $name"; then
-    commands="$commands$NEWLINE-I INPUT -j $name"
-  fi
-  commit_commands "$program" ":$name - [0:0]" "$commands"
-}
-
-# print_chain PROGRAM NAME: prints a chain and the jump to the chain, as the kernel has them.
-print_chain() {
-  local all_rules
-  all_rules=$("$1" --wait -S) || return
-  echo "$all_rules" | awk -v name="$2" '$2 == name || $0 == "-A INPUT -j " name'
-}
-
-# remove_chain PROGRAM NAME
-remove_chain() {
-  local program="$1" name="$2"
-  local listing jump_deletions
-  listing=$(print_chain "$program" "$name") || return
-  [ -n "$listing" ] || return 0
-  jump_deletions=$(echo "$listing" | sed -n 's/^-A INPUT /-D INPUT /p') || return
-  commit_commands "$program" ${jump_deletions:+"$jump_deletions"} "-F $name" "-X $name"
-}
-
-# commit_commands PROGRAM LINE...: changes the table `filter` in one transaction.
-commit_commands() {
-  local program="$1"
-  shift
-  printf '%s\n' '*filter' "$@" COMMIT | "$program-restore" --wait --noflush
 }

@@ -74,13 +74,24 @@ describe("a project from template-hosts", () => {
     );
     assert.equal(nodes[0]?.POOLS, "10.61.0.0/16");
     assert.ok(seen.some(({ inputs }) => inputs.name === "example-com-production-db-1"));
-    assert.doesNotMatch(messages, /dbPassword|publishAddress/);
+    assert.doesNotMatch(messages, /dbPassword|127\.0\.0\.1/);
   });
 
   it("names a port on the loopback once", async () => {
-    const file = String(TEMPLATE["compose.yaml"]).replace("0.0.0.0:", "");
-    const { messages } = await runProject({ files: { ...TEMPLATE, "compose.yaml": file } });
-    assert.deepEqual(messages.match(/publishAddress|a-password/g), ["publishAddress"]);
+    const compose = String(TEMPLATE["compose.yaml"]).replace("0.0.0.0:", "");
+    const { messages } = await runProject({ files: { ...TEMPLATE, "compose.yaml": compose } });
+    assert.deepEqual(messages.match(/0\.0\.0\.0|a-password/g), ["0.0.0.0"]);
+  });
+
+  it("publishes the proxy's port on all addresses, and an added port only on the loopback", async () => {
+    const cache = 'services:\n  cache: {image: redis, ports: ["6379:6379"]}';
+    const compose = String(TEMPLATE["compose.yaml"]).replace("services:", cache);
+    const { seen } = await runProject({ files: { ...TEMPLATE, "compose.yaml": compose } });
+    const ports = seen.flatMap(({ inputs }) => inputs.ports ?? []);
+    assert.deepEqual(ports.map(({ ip, external }) => `${ip}:${external}`).sort(), [
+      "0.0.0.0:80",
+      "127.0.0.1:6379",
+    ]);
   });
 
   it("names the volume after the setting appProjectName, as does a project of 1.2.0 with the printed edit", async () => {
