@@ -18,7 +18,7 @@ import { ComposeError, findCompose, HOW_TO_GET_COMPOSE } from "./read/command.ts
 import { type Project, readProject, throwIfComposeProblems } from "./read/readProject.ts";
 import { secretSizeProblems } from "./read/secretSizes.ts";
 import { variableTexts } from "./read/variables/inputs.ts";
-import { plainSecretWarnings } from "./read/variables/plainSecrets.ts";
+import { plainSecretProblems } from "./read/variables/plainSecrets.ts";
 import { chooseImages } from "./review/images/choose.ts";
 import { preflight } from "./review/preflight.ts";
 
@@ -75,8 +75,8 @@ export class ComposeProject extends pulumi.ComponentResource {
       const project = await reading;
       throwIfComposeProblems(await secretSizeProblems(project.model, variables));
       await refuseWrongExpectations(project.model, args);
-      const warnings = [...project.warnings, ...(await plainSecretWarnings(variables))];
-      for (const warning of warnings) void logWarning(warning, this);
+      throwIfComposeProblems(await plainSecretProblems(variables));
+      for (const warning of project.warnings) void logWarning(warning, this);
       const recorded = historyOf(await possibleUrns(this), await recordedState());
       const context = await withVms({ component: this, name, args, opts, history: recorded });
       const { history } = context;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
 import fc from "fast-check";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
@@ -124,6 +125,46 @@ describe("later deploys of a Compose project on the local engine", function () {
     assert.equal(await shop.exec("debug", "cat /data/rows"), "row");
     await shop.stack.destroy();
     await sh(`docker volume rm ${volume}`);
+  });
+
+  it("refuses a renamed volume until the data is copied, or the loss is accepted", async () => {
+    const { name } = shop;
+    const mount = (key: string) =>
+      shop.write({
+        services: { db: { ...sleeper, volumes: [`${key}:/data`] } },
+        volumes: { [key]: null },
+      });
+    mount("data");
+    await shop.up();
+    await shop.exec("db", "echo row >/data/rows");
+    const before = await shop.runs();
+    mount("copy");
+    naming(`shop@${name}_data-to-${name}_copy`)(await shop.failure("preview"));
+    await shop.failure();
+    assert.equal(await shop.runs(), before);
+    await sh(`docker stop ${name}-db-1
+      docker run --rm -v ${name}_data:/from -v ${name}_copy:/to ${image} cp -a /from/. /to`);
+    await shop.up();
+    assert.equal(await shop.exec("db", "cat /data/rows"), "row");
+
+    mount("empty");
+    const value = `shop@${name}_copy-to-${name}_empty`;
+    await shop.stack.setConfig("dockernet:discardData", { value });
+    await shop.up();
+    assert.equal(await shop.exec("db", "ls /data"), "");
+  });
+
+  it("refuses a secret variable until its setting is encrypted", async () => {
+    const value = "a-plain-password";
+    shop.write({ services: { db: { ...sleeper, environment: ["PASSWORD"] } } });
+    shop.args = { variables: { PASSWORD: pulumi.secret(value) } };
+    await shop.stack.setConfig("password", { value });
+    const refusal = await shop.failure("preview");
+    naming("--secret compose:password")(refusal);
+    assert.ok(!refusal.message.includes(value));
+    await shop.stack.setConfig("password", { value, secret: true });
+    await shop.up();
+    assert.equal(await shop.exec("db", "echo $PASSWORD"), value);
   });
 
   it("refuses a second clone whose ./data is another folder, and keeps the data with hostFolder", async () => {

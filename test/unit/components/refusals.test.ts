@@ -76,7 +76,7 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ subnet: undefined, gateway: "172.30.5.1" }, "gateway"],
   ],
   MacvlanNetwork: [
-    { ...network, parent: "eth1" },
+    { ...network, parent: "eth1", ipRange: "172.30.5.64/26" },
     ...ON_A_HOST,
     [{ parent: LONG }, LONG],
     [{ mode: "passthru" }, "passthru"],
@@ -257,11 +257,18 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ command: ["echo", LARGE] }, "command"],
     [{ entrypoint: [LARGE] }, "entrypoint"],
     [{ healthcheck: LARGE }, "healthcheck"],
+    [{ publish: [{ port: 6379, containerPort: 6379 }] }, "0.0.0.0"],
+    [{ publish: [{ address: "127.0.0.1", port: 6379, containerPort: 6379 }] }, "0.0.0.0"],
     [{ constraints: ["ssd"] }, '"ssd"'],
     [{ rollback: { failureAction: "rollback" } }, "rollback"],
     [{ stopGraceSec: -1 }, "-1"],
     [{ job: true, restart: "always" }, "job"],
     [{ mounts: [{ target: "data" }] }, '"data"'],
+    [{ mounts: [{ target: "/data" }] }, "removeVolumes"],
+    [
+      { mounts: [{ type: "bind", source: "/srv", target: "/d" }], replicas: 2, maxPerNode: 1 },
+      "readOnly",
+    ],
   ],
 };
 

@@ -31,12 +31,7 @@ const ANSWERS = {
 };
 
 /** Runs a project under Pulumi's mocks, with this checkout as the package dockernet. */
-async function runProject({
-  files = TEMPLATE,
-  project = "shop",
-  answers = {},
-  isEncrypted = true,
-}) {
+async function runProject({ files = TEMPLATE, project = "shop", answers = {} }) {
   const folder = scratchFolder();
   const program = String(files["index.ts"])
     .replace('"dockernet"', JSON.stringify(join(PROJECT, "components/index.ts")))
@@ -51,10 +46,7 @@ async function runProject({
     `${project}:${key}`,
     value,
   ]);
-  pulumi.runtime.setAllConfig(
-    Object.fromEntries(settings),
-    isEncrypted ? [`${project}:dbPassword`] : [],
-  );
+  pulumi.runtime.setAllConfig(Object.fromEntries(settings), [`${project}:dbPassword`]);
   const messages: string[] = [];
   // Under Pulumi's mocks, pulumi.log writes to the console.
   for (const level of ["log", "warn"] as const)
@@ -85,16 +77,10 @@ describe("a project from template-hosts", () => {
     assert.doesNotMatch(messages, /dbPassword|127\.0\.0\.1/);
   });
 
-  it("names a password in plain text and a port on the loopback, once each", async () => {
+  it("names a port on the loopback once", async () => {
     const compose = String(TEMPLATE["compose.yaml"]).replace("0.0.0.0:", "");
-    const { messages } = await runProject({
-      files: { ...TEMPLATE, "compose.yaml": compose },
-      isEncrypted: false,
-    });
-    assert.deepEqual(messages.match(/--secret \S+|0\.0\.0\.0|a-password/g), [
-      "--secret shop:dbPassword",
-      "0.0.0.0",
-    ]);
+    const { messages } = await runProject({ files: { ...TEMPLATE, "compose.yaml": compose } });
+    assert.deepEqual(messages.match(/0\.0\.0\.0|a-password/g), ["0.0.0.0"]);
   });
 
   it("publishes the proxy's port on all addresses, and an added port only on the loopback", async () => {

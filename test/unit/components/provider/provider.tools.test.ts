@@ -75,6 +75,7 @@ const INPUTS: Readonly<Record<string, object>> = {
     parent: "eth0",
     subnet: "192.168.7.0/24",
     gateway: "192.168.7.1",
+    ipRange: "192.168.7.128/25",
   },
   NetworkNamespace: { namespace: "ns", host: { kind: "local" } },
   OutsideHost: {
@@ -107,7 +108,7 @@ const INPUTS: Readonly<Record<string, object>> = {
     manager: SSH,
     clusterId: "c",
     image: "sha256:0",
-    publish: [{ port: 80, containerPort: 80 }],
+    publish: [{ address: "0.0.0.0", port: 80, containerPort: 80 }],
   },
   VethPair: { ends: ENDS },
 };
