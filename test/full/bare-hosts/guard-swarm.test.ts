@@ -51,9 +51,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
         address: addressOf(nodeName),
         role,
       }));
-      if (nodes.length === 0) return {};
-      const { size } = new components.SwarmCluster("swarm", { nodes, ...args }, { dependsOn });
-      return { size };
+      if (nodes.length > 0) new components.SwarmCluster("swarm", { nodes, ...args }, { dependsOn });
     },
   });
   const off = swarm({ guardPorts: false });
