@@ -204,8 +204,8 @@ list_traffic_doubts() {
   list_source_doubts
 }
 
-# leave_ports_open DOUBTS: prints the result, and keeps the next boot from bringing back the rules of
-# any claim. The drift probe of another claim's stack misses the unit, and that stack's up checks
+# leave_ports_open DOUBTS: prints the result, and keeps the next boot from bringing back the rules
+# of any claim. The drift probe of another claim's stack misses the unit, and that stack's up checks
 # the host again.
 leave_ports_open() {
   local other_claims

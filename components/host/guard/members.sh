@@ -74,8 +74,8 @@ read_store_cluster() {
 }
 
 # set_doubt_unless_claimed DOUBT: sets silence_doubt. Also sets cluster_doubt, unless this host
-# already has a claim: a cluster that has worked behind the guard must not lose the guard because its
-# engine is stopped.
+# already has a claim: a cluster that has worked behind the guard must not lose the guard because
+# its engine is stopped.
 # shellcheck disable=SC2034 # used by the including script
 set_doubt_unless_claimed() {
   local claims

@@ -52,8 +52,8 @@ for_containers() (
   "$@"
 )
 
-# print_container_rules CLAIMS: a container's packets leave with this host's address, which the other
-# members admit. So this host must drop the packets that its containers send to the cluster's ports.
+# print_container_rules CLAIMS: a container's packets leave with this host's address, which the
+# other members admit. So this host must drop what its containers send to the cluster's ports.
 print_container_rules() {
   local members member bridge
   members=$(echo "$1" | awk '$1 == "member" && !is_listed[$2]++ { print $2 }') || return

@@ -1,6 +1,6 @@
 # shellcheck source-path=components/swarm/cluster
-# Demotes the former managers, so that a first manager on a new machine can join (rejoin.sh). Runs on
-# the manager through which the new machine joins. roles.sh removes the demoted nodes later.
+# Demotes the former managers, so that a first manager on a new machine can join (rejoin.sh). Runs
+# on the manager through which the new machine joins. roles.sh removes the demoted nodes later.
 #
 # Variables:
 #   NODES   one line per node that stays, with the node's id
