@@ -51,7 +51,11 @@ export async function isEncryptedByDefault(
   const subject = `swarm network ${(await valueIfKnown(args.networkName)) ?? name}`;
   const addresses = await dataAddressesOf(args, last ? undefined : subject);
   const choice = chooseEncryption(addresses, last);
-  if (choice === "undecided") return pulumi.output(unknown as boolean);
+  if (choice === "undecided") {
+    const isCreatedNow = !pulumi.runtime.isDryRun() && (await valueIfKnown(args.clusterId));
+    if (isCreatedNow) throw refusal(`${subject}: ${SILENT_MANAGER}`);
+    return pulumi.output(unknown as boolean);
+  }
   if (choice === "clear") return false;
 
   const reason = `the swarm has the public address ${addresses?.find(isPublic) ?? "of a former node"}`;
@@ -72,6 +76,9 @@ export async function isEncryptedByDefault(
   return true;
 }
 
+const SILENT_MANAGER =
+  "the manager does not list the swarm's nodes, so the need for encryption is unknown. " +
+  "docker node ls on the manager says why";
 const USE_PRIVATE_ADDRESSES = "Give the nodes addresses of a private network or VPN";
 
 /**
@@ -94,8 +101,8 @@ async function dataAddressesOf(
   const undeclared = survey.nodes
     .map(withoutPrefix)
     .filter((listed) => !pairs.some(({ address }) => address === listed));
-  const addresses = [...declared, ...undeclared];
-  return addresses.length > 0 || !pulumi.runtime.isDryRun() ? addresses : undefined;
+  // A swarm has at least one node, so an empty list means that the manager has not told.
+  return nodes.length + undeclared.length > 0 ? [...declared, ...undeclared] : undefined;
 }
 
 /** Leaves out the hosts that do not answer, whose steps check the kernel again. */

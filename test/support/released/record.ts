@@ -6,7 +6,13 @@ import { SetupError } from "../../../toolchain/step.ts";
 import { writeFiles } from "../compose/projects.ts";
 import { makeBareHosts } from "../hosts/bareHosts.ts";
 import { makeTeam } from "../hosts/colleague.ts";
-import { createShop, makeShopOwner, type ShopOwner, tarballOf } from "../hosts/templateProject.ts";
+import {
+  createShop,
+  makeShopOwner,
+  privateAddressAnswers,
+  type ShopOwner,
+  tarballOf,
+} from "../hosts/templateProject.ts";
 import { bringImages } from "../images/bring.ts";
 import { imagesFrom } from "../images/origin.ts";
 import {
@@ -81,7 +87,7 @@ async function recordTemplate(commit: string): Promise<void> {
   let owner: ShopOwner | undefined;
   try {
     owner = await makeShopOwner("owner", team, hosts, tarball);
-    await createShop(owner, hosts, []);
+    await createShop(owner, hosts, privateAddressAnswers(hosts));
     await owner.runs(`pulumi config set --secret dbPassword a-recorded-password
       pulumi up --yes --skip-preview`);
     const folder = join(owner.home, "shop");
