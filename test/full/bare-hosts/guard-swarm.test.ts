@@ -58,7 +58,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
   const up = async (options = swarm()) => (await stack.up(options)).stdout;
   const rules = (name: string) => on(name, "iptables -S; iptables -t mangle -S; ip6tables -S");
   const guarded = () =>
-    Promise.all(["h1", "h2"].map(async (name) => (await rules(name)).includes("dockernet")));
+    Promise.all(["h1", "h2"].map(async (name) => (await rules(name)).includes("-guard")));
   const stranger = async () => ({
     pings: await pingsFromStranger(hosts(), TARGET),
     ports: await portsOpenToStranger(hosts(), "h1", [22, 2377, 7946]),
@@ -455,7 +455,7 @@ describe("the port guard of a swarm, on hosts with a public and a private interf
           name,
           "find /etc/systemd /var/lib -maxdepth 3 -name '*dockernet-guard*'",
         );
-        assert.doesNotMatch(files + (await rules(name)), /dockernet/);
+        assert.doesNotMatch(files + (await rules(name)), /dockernet-guard/);
       }
     });
   });

@@ -90,7 +90,7 @@ describe("the doors of a project from the template of 1.5.0, on hosts with a pub
     await addRedis();
     const { code, printed } = await owner.tries(`${SET_PASSWORD}; pulumi preview`);
     assert.notEqual(code, 0, printed);
-    naming("esp4", "node2", hosts().sshAddress("h1"))({ message: printed });
+    naming(hosts().sshAddress("h1"), "esp4", "node2")({ message: printed });
 
     await owner.runs(`${suggestedSetting(printed)}; ${UP}; ${UNCHANGED}`);
     assert.ok((await visit(url())) > 0);
