@@ -81,7 +81,9 @@ describe("a project from the template, on two bare hosts behind NAT", function (
   });
 
   it("deploys production, with the password only as a secret", async () => {
-    const printed = await inShop(`git init --quiet; git add .; git commit --quiet --message Start
+    // The template ignores .env, which here names the images for every clone.
+    const printed =
+      await inShop(`git init --quiet; git add .; git add -f .env; git commit --quiet --message Start
       pulumi up --yes; pulumi stack export`);
     assert.doesNotMatch(printed, /\$ecret|warning: /);
     assert.equal(await inShop("git ls-files node_modules"), "");

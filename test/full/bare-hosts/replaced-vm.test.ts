@@ -18,11 +18,17 @@ describe("every component on VMs of the same program, deployed with 1.3.0", func
     await project().runs("pulumi up --yes --skip-preview");
   });
 
-  it("restarts and replaces nothing in the first up after the upgrade", async () => {
+  it("restarts nothing, and replaces only the guards, in the first up after the upgrade", async () => {
     const before = await starts();
     await project().install();
     project().edit({ bootSec: undefined });
-    assert.doesNotMatch(await project().runs("pulumi up --yes"), /\d+ (to )?(replace|delete)/);
+    const printed = await project().runs("pulumi up --yes");
+    const removed = printed.match(/^ *(\+-|-) +\w+:\S+ \S+/gm) ?? [];
+    // A guard that admits less gets a new claim.
+    assert.deepEqual(
+      removed.filter((step) => !step.includes("-guard")),
+      [],
+    );
     assert.deepEqual(await starts(), before);
     await project().isUnchanged();
   });
