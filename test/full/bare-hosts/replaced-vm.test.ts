@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ALL_PARTS, ETCD_VMS, SWARM_VMS, vmProjectOfSuite } from "../../support/vms/project.ts";
-import { replaceEtcdVm, STARTS } from "../../support/vms/stories.ts";
+import { removedByUpgrade, replaceEtcdVm, STARTS } from "../../support/vms/stories.ts";
 import { harmOfUnrelated, harmToOtherVms } from "../../support/vms/takenAlong.ts";
 
 const VMS = [...ETCD_VMS, ...SWARM_VMS];
@@ -22,13 +22,7 @@ describe("every component on VMs of the same program, deployed with 1.3.0", func
     const before = await starts();
     await project().install();
     project().edit({ bootSec: undefined });
-    const printed = await project().runs("pulumi up --yes");
-    const removed = printed.match(/^ *(\+-|-) +\w+:\S+ \S+/gm) ?? [];
-    // A guard that admits less gets a new claim.
-    assert.deepEqual(
-      removed.filter((step) => !step.includes("-guard")),
-      [],
-    );
+    assert.deepEqual(removedByUpgrade(await project().runs("pulumi up --yes")), []);
     assert.deepEqual(await starts(), before);
     await project().isUnchanged();
   });

@@ -9,7 +9,7 @@ import {
   type VmProject,
   vmProjectOfSuite,
 } from "../../support/vms/project.ts";
-import { acceptLoss, redisOn, STARTS } from "../../support/vms/stories.ts";
+import { acceptLoss, redisOn, removedByUpgrade, STARTS } from "../../support/vms/stories.ts";
 
 const UP = "pulumi up --yes";
 
@@ -51,7 +51,7 @@ describe("a VM with the volumes of a container, a service and a Compose project 
 
   it("has nothing restarted by the first up after the upgrade", async () => {
     const before = await project().on("s2", STARTS);
-    assert.doesNotMatch(await project().runs(UP), /\d+ (to )?(replace|delete)/);
+    assert.deepEqual(removedByUpgrade(await project().runs(UP)), []);
     assert.equal(await project().on("s2", STARTS), before);
   });
 

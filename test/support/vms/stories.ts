@@ -31,6 +31,15 @@ export const STARTS = `systemctl show --property InvocationID docker 'dockernet-
   command -v docker >/dev/null || exit 0
   docker inspect --format '{{.Name}} {{.State.StartedAt}}' $(docker ps --quiet) | sort`;
 
+/**
+ * Returns the steps that an upgrade has replaced or deleted, apart from those without an object to
+ * lose: a guard that admits less gets a new claim, and 1.5.0 had a step `SWARM-order-of-NODE`.
+ */
+export const removedByUpgrade = (printed: string): string[] =>
+  (printed.match(/^ *(\+-|-) +\w+:\S+ \S+/gm) ?? []).filter(
+    (step) => !/-guard|-order-of-/.test(step),
+  );
+
 /** Returns the flags that select only the two resources of a VM with a cloud's id. */
 export const targetsOf = (vm: string) => `--target '**::vm-${vm}' --target '**::cloud-${vm}'`;
 
