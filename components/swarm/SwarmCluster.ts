@@ -222,7 +222,10 @@ export class SwarmCluster extends pulumi.ComponentResource {
         opts,
       ),
     );
-    const members = gated(nodes.filter(isAlive).flatMap(addressesOf), checkedPools.then(Boolean));
+    const members = nodes
+      .filter(isAlive)
+      .flatMap(addressesOf)
+      .map((address) => gated(address, checkedPools.then(Boolean)));
     // Every node waits for all guards, because the other nodes must admit a node before it joins.
     const guards = (isGuarded ? nodes : []).map(
       (member) =>

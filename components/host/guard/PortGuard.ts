@@ -3,7 +3,7 @@ import { checked } from "../../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../../internal/pulumi/childOptions.ts";
 import { noteHarmless } from "../../internal/pulumi/independent.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
-import { declareChildrenAsync, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { declareChildrenAsync, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
 import { GuardRecord } from "../../internal/state/records/host.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
@@ -26,7 +26,7 @@ export interface PortGuardArgs {
   /** The host's address in the cluster, and in a swarm also the host's data address. */
   readonly addresses: readonly pulumi.Input<string>[];
   /** The addresses of the nodes that the cluster's component declares. */
-  readonly nodes: pulumi.Input<pulumi.Input<string>[]>;
+  readonly nodes: pulumi.Input<string>[];
   /** The further addresses and subnets to admit. */
   readonly peers: pulumi.Input<pulumi.Input<string>[]>;
   readonly dataPort?: pulumi.Input<number>;
@@ -55,10 +55,12 @@ export class PortGuard extends pulumi.ComponentResource {
       const lastRun = await lastRunOf(name, host, this);
       const last = GuardRecord.read(lastRun);
       const lines = await valueIfKnown(admitted);
-      const claim = await chooseClaim(this, host, lastRun, lines);
+      const claim = await chooseClaim(this, host, lastRun, lines ?? (await certainLines(args)));
+      // A new VM may get the address of its predecessor, and the claim then keeps its name.
+      const claimName = !lines && claim.isSuccessor ? pulumi.output(unknown as string) : claim.name;
       const leavers = last && lines ? await leaversOf(last, lines) : [];
       const attempt = (last?.attempt ?? 0) + Number(last?.doubt !== undefined);
-      const record = { claimName: claim.name, owner: stackOwner(), leavers, attempt };
+      const record = { claimName, owner: stackOwner(), leavers, attempt };
       const variables = {
         ...GuardRecord.write({ ...record, addresses: own, nodes, admitted }),
         KIND: kind,
@@ -94,6 +96,14 @@ const sortedSet = (items: readonly string[]): string[] => [...new Set(items)].so
 function portsOf(kind: ClusterKind, dataPort: number): string[] {
   const ofOverlays = [`tcp/${PORTS.gossip}`, `udp/${PORTS.gossip}`, `udp/${dataPort}`];
   return kind === "swarm" ? [`tcp/${PORTS.managers}`, ...ofOverlays] : ofOverlays;
+}
+
+/** Returns the lines of ADMITTED that a preview knows, so that the preview can show a replacement. */
+async function certainLines(args: PortGuardArgs): Promise<string[] | undefined> {
+  const own = await valueIfKnown([...args.addresses]);
+  const senders = await Promise.all([args.nodes, args.peers].flat().map(valueIfKnown));
+  const known = senders.flat().filter((sender) => sender !== undefined);
+  return own && admittedLines(own, [...own, ...known]);
 }
 
 /** `isSuccessor` is true if the step's former claim has another name, so that both can exist. */

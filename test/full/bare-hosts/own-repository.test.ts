@@ -199,6 +199,9 @@ describe("a project from the template, on two bare hosts behind NAT", function (
       "pulumi preview --stack staging --expect-no-changes; pulumi destroy --stack staging --yes",
     );
     assert.deepEqual(await swarmStates(), ["inactive", "inactive"]);
-    assert.doesNotMatch(String(await onBoth("iptables -S; ls /var/lib")), /dockernet-guard/);
+    assert.doesNotMatch(
+      String(await onBoth("! command -v iptables || iptables -S; ls /var/lib")),
+      /dockernet-guard/,
+    );
   });
 });

@@ -59,6 +59,12 @@ async function prepare(project: VmProject, { vm, order, former, id }: Replacemen
   project.replace(vm, order === "old first", id);
 }
 
+/** A guard that stops admitting the old VM is replaced, although the new address is unknown before. */
+function assertGuardsAsPreviewed(printed: string): void {
+  for (const [, step] of printed.matchAll(/ (\S*guard\S*) replaced /g))
+    assert.ok(printed.includes(` ${step} replace `), printed);
+}
+
 const otherOf = (vms: readonly string[], vm: string) =>
   vms.find((each) => each !== vm) ?? assert.fail(vm);
 
@@ -73,7 +79,8 @@ export async function replaceEtcdVm(project: VmProject, replacement: Replacement
 
   await prepare(project, replacement);
   const printed = await project.runs(UP);
-  assert.doesNotMatch(printed, new RegExp(`(@|on-)${survivor} +(replac|delet)`));
+  assert.doesNotMatch(printed, new RegExp(`((?<!guard)@|on-)${survivor} +(replac|delet)`));
+  assertGuardsAsPreviewed(printed);
 
   for (const vm of ETCD_VMS) assert.equal(await ask(vm, "get --prefix kept/"), keys);
   await assertSameData(ETCD_VMS, project.on);
@@ -107,6 +114,7 @@ export async function replaceSwarmVm(project: VmProject, replacement: Replacemen
   naming(vm, vm === "s1" ? "shop_first" : "shop_second")({ message: refused });
   await acceptLoss(project, refused);
   const printed = await project.runs(UP);
+  assertGuardsAsPreviewed(printed);
   assert.equal(/SwarmNetwork shop-default +warning/.test(printed), vm === "s1", printed);
 
   // The new database asks the old one, through the overlay.
