@@ -12,9 +12,9 @@ export const swarmScript = (
   name: string,
   number: number,
   variables: Record<string, string>,
-  { stdout = "", within = "" } = {},
+  { stdout = "" } = {},
 ): StoredResource => ({
-  urn: `${SWARM}${within}$command:remote:Command::swarm-${name}`,
+  urn: `${SWARM}$command:remote:Command::swarm-${name}`,
   type: "command:remote:Command",
   parent: `${SWARM}::swarm`,
   outputs: {
@@ -25,18 +25,20 @@ export const swarmScript = (
 });
 
 /** Returns the state of a swarm whose nodes node1, node2 and so on have the given roles. */
-export function recordedSwarm(
-  roles: readonly string[],
-  addressOf = privateAddress,
-): StoredResource[] {
+export function recordedSwarm(roles: readonly string[]): StoredResource[] {
   const nodes = roles.map((role, index) => ({ role, number: index + 1 }));
   const lines = nodes.map(({ role, number }) => `${nodeId(number)} node${number} ${role} active`);
   const scripts = nodes.flatMap(({ role, number }) => {
-    const ADDRESS = addressOf(number);
+    const ADDRESS = privateAddress(number);
     const printed = { stdout: `node ${nodeId(number)}` };
     if (number === 1) return swarmScript("node1", 1, { ADDRESS, POOLS: "" }, printed);
     return [
-      swarmScript(`node${number}`, number, { ADDRESS, POOLS: "", JOIN: addressOf(1) }, printed),
+      swarmScript(
+        `node${number}`,
+        number,
+        { ADDRESS, POOLS: "", JOIN: privateAddress(1) },
+        printed,
+      ),
       swarmScript(`role-of-node${number}`, number, { ROLE: role }),
     ];
   });
