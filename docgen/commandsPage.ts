@@ -64,11 +64,11 @@ ${COMMANDS.map(rowOf).join("\n")}
 ## The package's npx dockernet
 
 In a project that has installed the package, \`explain\` and \`capture\` work as above, [without an environment](../guides/failing-connections.md).
-The package's \`recover\` [differs from a checkout's](../guides/when-something-is-lost.md):
+The package's [\`recover\`](../guides/when-something-is-lost.md), [\`backup\` and \`restore\`](../guides/operating-etcd.md) work on a stack of that project:
 
 | verb | what it does | options |
 |---|---|---|
-${PACKAGE_COMMANDS.filter((command) => command.name() === "recover")
+${PACKAGE_COMMANDS.filter((command) => !["explain", "capture"].includes(command.name()))
   .map(rowOf)
   .join("\n")}
 `;

@@ -92,6 +92,7 @@ export class EtcdMember extends pulumi.ComponentResource {
       token: args.token,
       address: gated(member.address, awaitAddresses(host, [member.address])),
       peerPort: member.peerPort,
+      clientPort: member.clientPort,
       flags: pulumi.output(args.flags ?? {}),
       ca: issued?.caCertificate ?? "",
       disk: host.kind === "ssh" ? host.disk : undefined,
@@ -104,7 +105,6 @@ export class EtcdMember extends pulumi.ComponentResource {
         script: new URL("scripts/member.sh", import.meta.url),
         variables: {
           ...record,
-          CLIENT_PORT: member.clientPort.apply(String),
           MEMBERS: args.initialCluster,
           PEERS: pulumi
             .all([member, args.peers])

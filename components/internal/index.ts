@@ -1,5 +1,6 @@
 // What lab/ and stacks/ use of this folder. Nothing here may load Pulumi.
 export * from "./shell/facts.ts";
+export { FRAME_BEGIN, FRAME_END } from "./shell/frame.ts";
 export * from "./shell/hostKey.ts";
 export * from "./shell/hostShell.ts";
 export * from "./shell/providerShell.ts";
@@ -8,6 +9,7 @@ export * from "./shell/sshOptions.ts";
 export * from "./ssh/advice.ts";
 export * from "./ssh/agent.ts";
 export * from "./ssh/response.ts";
+export * from "./ssh/session.ts";
 export * from "./state/fromExport.ts";
 export * from "./state/records/container.ts";
 export * from "./state/records/etcd.ts";
@@ -32,6 +34,7 @@ export * from "./util/nodeId.ts";
 export * from "./util/poll.ts";
 export * from "./util/ports.ts";
 export * from "./util/printable.ts";
+export * from "./util/privateFolder.ts";
 export * from "./util/procNet.ts";
 export * from "./util/quote.ts";
 export * from "./util/ranges.ts";

@@ -13,6 +13,7 @@ import { logWarning } from "../internal/pulumi/log.ts";
 import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal } from "../internal/pulumi/sdk.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
+import { StoreEngineRecord } from "../internal/state/records/etcd.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import { isAddress } from "../internal/util/cidr.ts";
 import { socketProblem } from "../internal/util/dockerNames.ts";
@@ -156,7 +157,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
           CA: store.caCertificate,
           CERTIFICATE: store.certificate,
           KEY: store.key,
-          CLUSTER: args.clusterToken,
+          ...StoreEngineRecord.write({ token: args.clusterToken }),
           ADDRESS: address,
           BOOT_SEC: bootSecondsOf(args.host),
           PORT: port.apply(String),
@@ -170,7 +171,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
           LAUNCH,
           STARTED,
         },
-        identity: ["CLUSTER"],
+        identity: StoreEngineRecord.variables("token"),
         determinedBy: ["ENDPOINT"],
         timeoutSec: WAITING_SEC,
         expected: "etcd://[A-Za-z0-9.-]+:[0-9]+",

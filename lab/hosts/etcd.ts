@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { readScript } from "../../components/internal/index.ts";
-import { leafKeys, V2Response } from "./etcd/keys.ts";
+import { KeyNotFound, leafKeys, V2Response } from "./etcd/v2.ts";
 import { ProbeError } from "./probeError.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
@@ -20,7 +20,6 @@ const Members = z.object({
 });
 const Self = z.object({ name: z.string(), state: z.string() });
 const Value = z.object({ node: z.object({ value: z.string() }) });
-const KeyNotFound = z.object({ errorCode: z.literal(100) });
 const Stored = z.object({ id: z.string(), name: z.string() });
 
 /**
@@ -94,21 +93,6 @@ export async function storeKeys(
     .flatMap(({ key }) => key ?? [])
     .sort()
     .map((key) => ({ key, meaning: describeStoreKey(key) }));
-}
-
-/**
- * Returns the non-expiring etcd keys below /docker as text, one URL-encoded `KEY VALUE` pair per
- * line. Returns undefined if /docker does not exist. Throws if etcd has no quorum.
- */
-export async function engineKeys(session: HostSession): Promise<string | undefined> {
-  const found = await readKey(session, `/docker?recursive=true&quorum=true`, V2Response);
-  if (!found) return undefined;
-  const permanentKeys = leafKeys(found.node, ({ expiration }) => expiration === undefined);
-  const lines = permanentKeys.map(({ key = "", value = "" }) => {
-    const encodedKey = key.split("/").map(encodeURIComponent).join("/");
-    return `${encodedKey} ${encodeURIComponent(value)}`;
-  });
-  return lines.join("\n");
 }
 
 /**

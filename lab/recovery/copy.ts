@@ -6,10 +6,12 @@ import { exportEncrypted } from "./stack.ts";
 import { step } from "./step.ts";
 
 /** In the project's folder, a copy could get into a commit or into a build's context. */
+export const ownStateFolder = (): string =>
+  join(process.env.XDG_STATE_HOME || join(homedir(), ".local", "state"), "dockernet");
+
 export function copyStep(stack: string): Finding {
-  const folder = process.env.XDG_STATE_HOME || join(homedir(), ".local", "state");
   const time = new Date().toISOString().replaceAll(":", "-");
-  const file = join(folder, "dockernet", `${stack.replaceAll("/", "-")}-${time}.json`);
+  const file = join(ownStateFolder(), `${stack.replaceAll("/", "-")}-${time}.json`);
   return step({
     id: "state-copy",
     what: "you may need the present state again, for pulumi stack import --file",

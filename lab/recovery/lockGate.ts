@@ -60,4 +60,4 @@ export function describeLock({ owner, since }: Lock): string {
 }
 
 export const outdatedPlan = (): LabError =>
-  new LabError("a run has worked on the stack since the plan was made; run recover again");
+  new LabError("a run has worked on the stack since the plan was made; run the command again");

@@ -3,6 +3,7 @@ import { askingMachines } from "../../components/host/index.ts";
 import { type Finding, inPlain, type StoredResource } from "../../components/internal/index.ts";
 import { copyStep } from "./copy.ts";
 import { orphanStepsIn, staleLockStep, unprovenLockStep } from "./deadRun.ts";
+import { planEtcdRepairs } from "./etcdRepairs.ts";
 import { forgetMachines, resourcesToForget } from "./forget.ts";
 import { outdatedPlan, type PassedGate, passLockGate } from "./lockGate.ts";
 import { dataAdvice, etcdAdvice, lossSteps, refuseProtected } from "./losses.ts";
@@ -30,6 +31,8 @@ export interface RecoveryPlan {
   readonly cancelsRun: boolean;
   /** The hosts that the plan forgets on the user's word alone. */
   readonly unwitnessed: readonly string[];
+  /** True if a fault remains that only a person can mend. `advice` says how. */
+  readonly needsPerson: boolean;
   /** Throws if a run has worked on the stack since the plan was made. */
   refuseIfOutdated(): Promise<void>;
 }
@@ -61,6 +64,7 @@ const planCancellation = (stack: string, folder: string, gate: PassedGate): Plan
   ],
   advice: [],
   cancelsRun: true,
+  needsPerson: false,
   unwitnessed: [],
   refuseIfOutdated: gate.refuseNewRun,
 });
@@ -108,10 +112,15 @@ async function planRepairs(
     ...pendingSteps(operations, scripts, forgotten.length === 0 ? rewrite : undefined),
     ...lossSteps(lost, forgotten, rewrite),
   ];
+  const ofLostMembers = etcdAdvice(kept.map(inPlain));
+  // The verdict counts a majority among the recorded members, so those must be all members.
+  const hasAllMembers = lost.length === 0 && ofLostMembers.length === 0;
+  const etcd = await planEtcdRepairs(stack, hasAllMembers ? kept.map(inPlain) : []);
   return {
-    steps: steps.length === 0 ? [] : [copyStep(stack), ...steps],
-    advice: [...dataAdvice(forgotten), ...swarms.advice, ...etcdAdvice(kept.map(inPlain))],
+    steps: [...(steps.length === 0 ? [] : [copyStep(stack)]), ...steps, ...etcd.steps],
+    advice: [...dataAdvice(forgotten), ...swarms.advice, ...ofLostMembers, ...etcd.advice],
     cancelsRun: false,
+    needsPerson: etcd.needsPerson,
     unwitnessed: lost.filter(({ verdict }) => verdict.kind !== "lost").map(({ host }) => host),
     async refuseIfOutdated() {
       await gate.refuseNewRun();

@@ -7,8 +7,6 @@ export function projectFolder(folder = process.cwd()): string {
   if (["yaml", "yml", "json"].some((end) => existsSync(join(folder, `Pulumi.${end}`))))
     return folder;
   if (dirname(folder) === folder)
-    throw new LabError(
-      "run dockernet recover in your Pulumi project; there is no Pulumi.yaml here",
-    );
+    throw new LabError("run this command in your Pulumi project; there is no Pulumi.yaml here");
   return projectFolder(dirname(folder));
 }

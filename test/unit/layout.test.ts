@@ -18,7 +18,7 @@ function importsOf(file: string, loaded = false): string[] {
 }
 
 /** The folders of lab/, lowest layer first. A folder may import only from earlier folders. */
-const LAYERS = ["hosts", "network", "recovery", "verify", "operate", "teach", "commands"];
+const LAYERS = ["hosts", "network", "etcd", "recovery", "verify", "operate", "teach", "commands"];
 /** A row of the map of components/ in CONTRIBUTING.md, which is the only list of those layers. */
 const MAP_ROW = /^\| (\d+) \| ([^|]+) \|/gm;
 /** Matches a path that a script includes, or that a module reads at run time. */

@@ -5,14 +5,19 @@ import { build } from "esbuild";
 const ROOT = join(import.meta.dirname, "..", "..");
 
 /**
- * Reads a shell script, and replaces each `. ./FILE` line with the content of that file.
+ * Reads a shell script, and replaces each `. ./FILE` line with the content of that file. A file is
+ * included at most once.
  * @param {string} path
+ * @param {Set<string>} seen
  * @returns {string}
  */
-const scriptAt = (path) =>
-  readFileSync(path, "utf8").replaceAll(/^\. (\.{1,2}\/\S+)$/gm, (_, file) =>
-    scriptAt(join(dirname(path), file)),
+function scriptAt(path, seen = new Set()) {
+  if (seen.has(path)) return "";
+  seen.add(path);
+  return readFileSync(path, "utf8").replaceAll(/^\. (\.{1,2}\/\S+)$/gm, (_, file) =>
+    scriptAt(join(dirname(path), file), seen),
   );
+}
 
 /**
  * An esbuild plugin that embeds the shell scripts in the bundle. The plugin replaces the URL of

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { vmSerialOf } from "../../host/access/vm.ts";
 import { HostScript } from "../../host/HostScript.ts";
-import { labRecoverCommand } from "../../internal/pulumi/commandLines.ts";
+import { labRecoverCommand, recoverCommand } from "../../internal/pulumi/commandLines.ts";
 import { logInfo, logWarning } from "../../internal/pulumi/log.ts";
 import { recordedAs } from "../../internal/state/fromSdk.ts";
 import { EtcdQuorumRecord } from "../../internal/state/records/etcd.ts";
@@ -43,6 +43,7 @@ export function waitForQuorum(
         SUPERVISOR: cluster.supervisor,
         ...OwnerRecord.write({ owner: cluster.owner }),
         LAB_RECOVER: labRecoverCommand(),
+        RECOVER: recoverCommand(),
         CHOSEN: chosen,
         SLOWNESS: slownessVariable(cluster),
         TIMEOUT: String(quorumTimeoutSec),

@@ -4,6 +4,7 @@
 # Variables:
 #   CHOSEN       the member that the argument continueFrom names; may be empty
 #   LAB_RECOVER  the command that repairs the lab; empty in other programs
+#   RECOVER      the command that mends the cluster in other programs
 . ./cluster.sh
 . ./names.sh
 
@@ -57,19 +58,28 @@ print_access_advice() {
     "$etcdctl user add $MEMBER_CN --no-password; $etcdctl user grant-role $MEMBER_CN root"
 }
 
-# print_quota_advice URLS QUOTA REVISION: QUOTA would be large enough. A lab has no setting for
-# etcd's flags.
+# print_majority_advice GROUPS: the first of the GROUPS has most of the members.
+print_majority_advice() {
+  if [ -z "${LAB_RECOVER-}" ]; then printf '%s' "go on with the data of the majority: ${RECOVER-}. Or "; fi
+  print_choice_advice "$1"
+}
+
+# print_disarm_advice URLS: prints the end of a sentence.
+print_disarm_advice() {
+  if [ -n "${LAB_RECOVER-}" ]; then
+    echo ". As root on $(print_member_names "${1%%,*}"): $(print_etcdctl_command "$1") alarm disarm"
+  else
+    echo ": ${RECOVER-}"
+  fi
+}
+
+# print_quota_advice QUOTA: QUOTA would be large enough. A lab has no setting for etcd's flags.
 print_quota_advice() {
-  local name etcdctl
   if [ -n "${LAB_RECOVER-}" ]; then
     echo "drop the old revisions with $LAB_RECOVER"
-    return
+  else
+    echo "give EtcdCluster the flag \"quota-backend-bytes\": \"$1\". Or drop the old revisions of all keys: ${RECOVER-}"
   fi
-  name=$(print_member_names "${1%%,*}") || return
-  etcdctl="$(print_etcdctl_command "$1") --command-timeout 5m" || return
-  echo "give EtcdCluster the flag \"quota-backend-bytes\": \"$2\". Or drop the old revisions" \
-    "of all keys, and then run up again. As root on $name:" \
-    "$etcdctl compact --physical $3; $etcdctl defrag"
 }
 
 # print_slow_disk_advice SEC: an election needs two syncs in a row, and etcd allows at most 50 s.

@@ -4,6 +4,8 @@
 # host can tell. The verdict changes nothing, and has these lines, or none for a healthy cluster:
 #   problem ID TEXT  a fault
 #   fix TEXT         how to mend the fault in the line before
+#   group NAME, ...  if the members differ: members with the same data, the largest group first
+#   alarm NAME       an active alarm
 #   warning ID TEXT  a fault that may come soon
 #   unknown TEXT     why the verdict is incomplete
 . ./sides.sh
@@ -21,7 +23,7 @@ print_verdict() {
   sides=$(list_sides "$healthy_urls") || return
   if has_several_lines "$sides"; then
     echo "problem etcd-split $(print_split "$sides")"
-    echo "fix $(print_choice_advice "$sides")"
+    judge_groups "$sides"
     return
   fi
   if [ -n "$sides" ]; then
@@ -38,8 +40,22 @@ judge_data() {
     echo "unknown $(print_printable "$groups")"
   elif has_several_lines "$groups"; then
     echo "problem etcd-restore $(print_difference "$groups")"
-    echo "fix $(print_choice_advice "$groups")"
+    judge_groups "$groups"
   fi
+}
+
+# judge_groups GROUPS: each line of GROUPS has the URLS of members with the same data, and the
+# largest group comes first.
+judge_groups() {
+  local urls first_count member_count
+  first_count=$(list_urls "${1%%"$NEWLINE"*}" | wc -l) || return
+  member_count=$(echo "$PEERS" | wc -l) || return
+  if [ "$((2 * first_count))" -gt "$member_count" ]; then
+    echo "fix $(print_majority_advice "$1")"
+  else
+    echo "fix $(print_choice_advice "$1")"
+  fi
+  for urls in $1; do echo "group $(print_member_names "$urls")"; done
 }
 
 # judge_alarms URLS
@@ -49,25 +65,24 @@ judge_alarms() {
     echo "unknown the cluster does not list its alarms"
     return
   fi
+  [ -z "$alarms" ] || echo "$alarms" | sed 's/^/alarm /'
   if has_line "$alarms" CORRUPT; then
     echo "problem etcd-restore alarm CORRUPT: etcd has found members with different data, and the v3 API refuses writes"
-    echo "fix once up names no member that differs, end the alarm. As root on $(print_member_names "${1%%,*}"):" \
-      "$(print_etcdctl_command "$1") alarm disarm"
+    echo "fix once up names no member that differs, end the alarm$(print_disarm_advice "$1")"
   fi
   judge_database "$1" "$alarms"
 }
 
 # judge_database URLS ALARMS
 judge_database() {
-  local use text revision
+  local use text
   use=$(print_fullest_database "$1") || use=
   [ -n "$use" ] || echo "unknown the members do not report the size of their databases"
   use=${use:-0 0}
   text="the database has $((${use% *} / 1000000)) MB of its quota of $((${use#* } / 1000000)) MB"
   if has_line "$2" NOSPACE; then
-    revision=$(print_current_revision "${1%%,*}" 2>/dev/null) || revision=REVISION
     echo "problem etcd-compact alarm NOSPACE: $text, and the v3 API refuses writes"
-    echo "fix $(print_quota_advice "$1" "$(print_larger_quota "$use")" "$revision")"
+    echo "fix $(print_quota_advice "$(print_larger_quota "$use")")"
   elif is_database_full "$use"; then
     echo "warning etcd-compact $text"
   fi

@@ -19,6 +19,7 @@
 #                               that the cluster had a quorum
 #   OWNER                       project/stack; may be empty
 #   CHOSEN, LAB_RECOVER         as in advice.sh
+#   RECOVER                     as in advice.sh
 #   SLOWNESS                    as in common.sh
 . ../../host/library/prelude.sh
 . ./health.sh

@@ -106,6 +106,12 @@ export class LoginShellError extends Error {}
 /** Thrown if the login and sudo succeeded, and the script itself failed. */
 export class ScriptError extends Error {}
 
+/** Returns the input for `sh -s` that runs a script between the markers of frame.sh. */
+export function framedScript({ slowness = 1 }: ScriptShell, script: string): string {
+  const exportLine = `export LC_ALL=C SLOWNESS=${Math.ceil(slowness)}`;
+  return `${exportLine}\n${PREAMBLE}\ndockernet_body() {\n${script}\n}\ndockernet_run_framed dockernet_body\n`;
+}
+
 /**
  * Runs a sh script on a host, and throws if the script fails. Any text that the login shell prints
  * is stripped from both the script's output and the error.
@@ -115,9 +121,7 @@ export async function runScript(
   script: string,
   limits: Limits = {},
 ): Promise<ShellOutput> {
-  const exportLine = `export LC_ALL=C SLOWNESS=${Math.ceil(shell.slowness ?? 1)}`;
-  const input = `${exportLine}\n${PREAMBLE}\ndockernet_body() {\n${script}\n}\ndockernet_run_framed dockernet_body\n`;
-  const printed = await feed(shell, input, limits).catch((error) => {
+  const printed = await feed(shell, framedScript(shell, script), limits).catch((error) => {
     throw withoutNoise(shell, error);
   });
   const bytes = unframedBytes(printed);
@@ -161,7 +165,8 @@ export function scriptOf(command: readonly string[], input?: string): string {
   return `${commandLine} <<'END OF INPUT'\n${input}\nEND OF INPUT`;
 }
 
-function withoutNoise(shell: ScriptShell, error: CommandFailure): Error {
+/** Returns the error of a script without the text of the host's login shell. */
+export function withoutNoise(shell: ScriptShell, error: CommandFailure): Error {
   const { stdout = "", stderr = "", code } = error;
   const out = unframed(stdout);
   const err = unframed(stderr);

@@ -22,8 +22,11 @@ const REMOVE_AT_END = `trap '' HUP INT TERM; read -r _; rm -rf -- "$1"`;
  * exit handler would not be enough, because Pulumi stops a program by sending SIGINT and then
  * SIGKILL to its process group. Instead, a shell in a separate session waits to delete the folder.
  */
-export async function privateFolder(prefix: string): Promise<PrivateFolder> {
-  const path = await mkdtemp(join(tmpdir(), prefix));
+export async function privateFolder(
+  prefix: string,
+  parent: string = tmpdir(),
+): Promise<PrivateFolder> {
+  const path = await mkdtemp(join(parent, prefix));
   const guard = spawn("sh", ["-c", REMOVE_AT_END, "sh", path], {
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],

@@ -16,12 +16,13 @@ const repeated = (value: string, earlier: readonly string[] = []): string[] => [
 
 export const standaloneRecover = (): Command =>
   new Command("recover")
-    .summary("forget a lost host, or clean up after a killed run")
+    .summary("forget a lost host, clean up after a killed run, or mend etcd")
     .description(
       "Prepares a stack of this Pulumi project for the next pulumi up. Without a flag, removes what " +
         "a killed run has left: its lock, its pending operations, and the containers that it was " +
-        "creating. Records the scripts that have finished on their hosts. Shows the plan, asks, and first saves a copy of the state. Never removes a volume. " +
-        "Exit codes: 0 done, 1 the plan was not carried out, 2 refused or failed.",
+        "creating. Records the scripts that have finished on their hosts. Also compacts a full etcd, and " +
+        "replaces a member whose data differs from the majority's. Shows the plan, asks, and first saves a copy of the state. Never removes a volume. " +
+        "Exit codes: 0 done, 1 the plan was not carried out or a fault needs your choice, 2 refused or failed.",
     )
     .option("-s, --stack <name>", "stack to recover; by default the selected stack")
     .option(
@@ -75,8 +76,9 @@ async function run(options: Options): Promise<number> {
   const { stack, backend, steps, advice } = plan;
   const heading = `Stack ${stack} in ${backend}`;
   if (steps.length === 0) {
-    console.log([`${heading}: nothing to recover`, ...advice].join("\n"));
-    return 0;
+    const summary = advice.length === 0 ? "nothing to recover" : "nothing that recover can mend";
+    console.log([`${heading}: ${summary}`, ...advice].join("\n"));
+    return plan.needsPerson ? 1 : 0;
   }
   console.log([`${heading}, plan:`, ...numbered(steps), ...advice].join("\n"));
   if (options.dryRun || !(await isConfirmed(plan, options))) return 1;
@@ -91,7 +93,7 @@ async function run(options: Options): Promise<number> {
     ? "Give the stack the new machine's address and host key, and run"
     : "Now run";
   console.log(["\nDone.", ...advice, `${next}: ${sh`pulumi up --stack ${stack}`}`].join("\n"));
-  return 0;
+  return plan.needsPerson ? 1 : 0;
 }
 
 async function isConfirmed(plan: RecoveryPlan, options: Options): Promise<boolean> {

@@ -1,5 +1,3 @@
-import { createLogUpdate } from "log-update";
-import { printable } from "../../../components/internal/index.ts";
 import type { Check } from "../../../stacks/checks/kinds.ts";
 import { elapsed } from "../../../toolchain/step.ts";
 import {
@@ -8,6 +6,7 @@ import {
   type Observer,
   verify,
 } from "../../verify/checks/verify.ts";
+import { statusLine } from "./statusLine.ts";
 
 const INTERVAL_MS = 200;
 
@@ -29,13 +28,12 @@ export function verifyWithProgress(
  */
 function showProgress(total: number): Progress | undefined {
   if (!process.stderr.isTTY) return undefined;
-  const draw = createLogUpdate(process.stderr);
+  const status = statusLine();
   const counted = countProgress(total);
-  const timer = setInterval(() => draw(printable(counted.line())), INTERVAL_MS);
+  const timer = setInterval(() => status.show(counted.line()), INTERVAL_MS);
   const stop = () => {
     clearInterval(timer);
-    draw.clear();
-    draw.done();
+    status.clear();
   };
   return { ...counted, stop };
 }

@@ -1,25 +1,31 @@
 # shellcheck source-path=lab/hosts/etcd
-# Shared etcd client functions for the scripts that the `lab` command runs on an etcd member's host.
-# The functions call etcdctl and etcd's HTTP API, with the member's TLS certificates if the member
-# has any. Variables:
-#   NAME  the name of the etcd member on this host
+# Shared etcd client functions for the scripts that a command runs on an etcd member's host. The
+# functions call etcdctl and etcd's HTTP API, with the member's TLS certificates if the member has
+# any. They read the member's settings from the command line that the member was last started with.
+#
+# Variables:
+#   NAME     the name of the etcd member on this host
+#   SIZE_MB  the size of the data that the script works on; 0 by default
 . ../../../components/etcd/scripts/storage.sh
 . ../../../components/etcd/scripts/http.sh
 
 SUBJECT="etcd member $NAME"
 # shellcheck disable=SC2034 # used by common.sh
 SUPERVISOR=$([ -e "$UNIT_FILE" ] && echo systemd || echo nohup)
-# Every etcd cluster that a lab creates is a Docker cluster store, which needs etcd's v2 API, so
-# that API is always enabled.
-# shellcheck disable=SC2034 # used by common.sh
-V2=yes
-# shellcheck disable=SC2034 # used by the including scripts
-OWN_MEMBER=$(print_scheme)://127.0.0.1:2379
+# How long etcd may take to read or write all of the data.
+LONG_SEC=$(((30 + ${SIZE_MB:-0} / 2) * ${SLOWNESS:-1}))
 
 refuse() {
   echo "$SUBJECT: $1" >&2
   exit 1
 }
+
+# flag NAME: prints the value of one of the member's flags, or nothing.
+flag() { print_last_command | sed -n "s/.* --$1[ =]\([^ ]*\).*/\1/p"; }
+
+own_port=$(flag advertise-client-urls)
+own_port=${own_port##*:}
+OWN_MEMBER=$(print_scheme)://127.0.0.1:${own_port:-2379}
 
 # program_folder: prints the directory of the etcd binaries, as recorded by the script that set up
 # the member. Without that record, prints the directory of the etcd found on PATH.
@@ -27,75 +33,38 @@ program_folder() { tail -n 1 "$STATE/program" 2>/dev/null | grep . || dirname "$
 
 version() { print_etcd_version "$(program_folder)/etcd"; }
 
+# Succeeds if the member serves the v2 API, which only etcd 3.3 does by default.
+serves_v2() {
+  local command_line
+  command_line=$(print_last_command) || exit
+  case $command_line in
+  *--enable-v2=false*) return 1 ;;
+  *--enable-v2*) return 0 ;;
+  esac
+  [ "$(print_minor_version "$(version)")" = 3 ]
+}
+
 # ctl URL ARGUMENT...: runs etcdctl with the v3 API against URL. The command times out after
 # PATIENCE seconds (default: 20) multiplied by SLOWNESS.
-ctl() {
-  endpoint=$1
+ctl() { ctl_on_input "$@" </dev/null; }
+
+ctl_on_input() {
+  local url="$1" limit_sec="$((${PATIENCE:-20} * ${SLOWNESS:-1}))" dial_sec="$((2 * ${SLOWNESS:-1}))"
   shift
-  call_etcdctl 120 "$(program_folder)/etcdctl" 3 "$endpoint" --dial-timeout "$((2 * ${SLOWNESS:-1}))s" \
-    --command-timeout "$((${PATIENCE:-20} * ${SLOWNESS:-1}))s" "$@" </dev/null
+  call_etcdctl "$((limit_sec + dial_sec + 5))" "$(program_folder)/etcdctl" 3 "$url" \
+    --dial-timeout "${dial_sec}s" --command-timeout "${limit_sec}s" "$@"
 }
 
-# api URL: sends a request to etcd's HTTP API, which serves the v2 keys, and prints the response.
-api() { run_curl 20 -f "$1"; }
-
-# digested: replaces each value in etcd's JSON response on stdin with the value's SHA-256 hash, so
-# that a key listing stays small however large the values are. Without python3, the response passes
-# through unchanged.
-digested() {
-  if ! command -v python3 >/dev/null; then
-    cat
-    return
-  fi
-  python3 -I -c '
-import hashlib, json, sys
-def digested(item):
-    if isinstance(item.get("value"), str):
-        item["sha256"] = hashlib.sha256(item.pop("value").encode()).hexdigest()
-    return item
-json.dump(json.load(sys.stdin, object_hook=digested), sys.stdout)
-' 2>/dev/null
+# print_status_field URL NAME: prints a field of the member's status. Fails without an answer.
+print_status_field() {
+  local fields
+  fields=$(PATIENCE=5 ctl "$1" endpoint status -w fields) || return
+  echo "$fields" | sed -n "s/^\"$2\" : //p"
 }
 
-# digested_range: converts a protobuf RangeResponse (etcd's rpc.proto) on stdin to JSON, with each
-# value replaced by its SHA-256 hash. etcdctl prints protobuf four times as fast as JSON. Prints
-# nothing if the response is incomplete.
-digested_range() {
-  python3 -I -c '
-import base64, hashlib, io, json, sys
-def number(stream):
-    byte = stream.read(1)[0]
-    return byte if byte < 128 else byte - 128 + 128 * number(stream)
-def fields(stream):
-    while stream.peek(1):
-        tag, value = number(stream), number(stream)
-        yield tag >> 3, stream.read(value) if tag & 7 == 2 else value
-HEADER, KVS, COUNT = 1, 2, 4
-KEY, MOD_REVISION, VALUE, LEASE = 1, 3, 5, 6
-kvs, rest = [], {}
-for field, content in fields(sys.stdin.buffer):
-    if field != KVS:
-        rest[field] = content
-        continue
-    kv = dict(fields(io.BufferedReader(io.BytesIO(content))))
-    kvs.append({"key": base64.b64encode(kv[KEY]).decode(), "mod_revision": kv[MOD_REVISION], "lease": kv.get(LEASE, 0),
-                "sha256": hashlib.sha256(base64.b64encode(kv.get(VALUE, b""))).hexdigest()})
-if HEADER in rest and rest.get(COUNT, 0) == len(kvs):
-    print(json.dumps({"kvs": kvs}))
-' 2>/dev/null
-}
-
-# keys PREFIX URL [local]: prints all etcd keys as JSON, on one line for the v2 API and one for the
-# v3 API. With `local`, reads only the member's own data, which needs no quorum.
-keys() { keys_v2 "$@" && keys_v3 "$@"; }
-# Use printf, because the `echo` of sh would interpret the backslash escapes in the JSON.
-keys_v2() { printf '%s\n' "$1.v2 $(api "$2/v2/keys/?recursive=true$([ -n "${3-}" ] || echo '&quorum=true')" | digested)"; }
-keys_v3() {
-  if command -v python3 >/dev/null; then format=protobuf reader=digested_range; else format=json reader='cat'; fi
-  # A response that is cut off after its header would look like an empty key list. So if etcdctl
-  # fails, append a byte that no valid response ends with, which makes parsing fail.
-  printf '%s\n' "$1.v3 $({ ctl "$2" get '' --prefix ${3:+--consistency=s} -w "$format" || printf '\377'; } | "$reader")"
-}
+# api URL ARGUMENT...: sends a request to etcd's HTTP API, which serves the v2 keys, and prints the
+# response.
+api() { run_curl "$LONG_SEC" -f "$@"; }
 
 healthy() {
   local output
@@ -103,12 +72,20 @@ healthy() {
   list_quorate_urls "$output" | grep -q .
 }
 
-# await_healthy URL [PID]: waits until the etcd member at URL has a quorum. Fails after QUORUM_SEC
-# seconds (default: 30), or as soon as the process PID exits.
+# await_healthy URL [PID]: waits until the etcd member at URL has a quorum. Fails after LONG_SEC
+# seconds, or as soon as the process PID exits.
 await_healthy() {
-  end=$(($(date +%s) + ${QUORUM_SEC:-30}))
+  local deadline
+  deadline=$(print_deadline "$LONG_SEC")
   until healthy "$1"; do
-    if [ "$(date +%s)" -ge "$end" ] || { [ -n "${2-}" ] && ! kill -0 "$2" 2>/dev/null; }; then return 1; fi
+    if is_past "$deadline" || { [ -n "${2-}" ] && ! kill -0 "$2" 2>/dev/null; }; then return 1; fi
     sleep 0.2
   done
+}
+
+await_own() { await_healthy "$OWN_MEMBER" || refuse "it has no quorum; its last lines: $(print_last_log_lines | tail -n 3)"; }
+
+# Prints the size of the member's database in bytes, or 0 if the member has none.
+print_database_bytes() {
+  if [ -e "$STATE/data/member/snap/db" ]; then stat -L -c %s "$STATE/data/member/snap/db"; else echo 0; fi
 }

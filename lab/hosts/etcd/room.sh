@@ -1,10 +1,10 @@
 # shellcheck source-path=lab/hosts/etcd
 # Diagnoses and fixes problems that stop the etcd member on this host from writing. Functions:
 #   room      Prints the facts listed below and changes nothing.
-#   compact   Drops old revisions of v3 keys in the whole cluster.
-#   defrag    Returns the space of dropped revisions to the disk, on this member only. The member
-#             does not respond during defragmentation.
-#   disarm    Clears the cluster's NOSPACE alarm.
+#   size      Prints the fact `bytes`, with the size of the member's database.
+#   shrink    Drops old revisions of v3 keys in the whole cluster, and returns their space to the
+#             disk on this member, which does not respond meanwhile.
+#   disarm    Ends the cluster's alarm ALARM.
 # Facts that `room` prints:
 #   folder  the member's state directory
 #   data    the condition of the member's data (etcd/scripts/data.sh)
@@ -16,7 +16,7 @@
 . ../../../components/etcd/scripts/health.sh
 
 # Prints nothing if the member does not respond.
-revision() { print_field "$(PATIENCE=3 ctl "$OWN_MEMBER" endpoint status -w fields 2>/dev/null)" Revision; }
+revision() { print_status_field "$OWN_MEMBER" Revision 2>/dev/null || :; }
 
 room() {
   echo "folder $STATE"
@@ -37,6 +37,23 @@ judge_silent_member() {
   fi
 }
 
-compact() { ctl "$OWN_MEMBER" compact --physical "$(revision)" >/dev/null 2>&1 || true; }
-defrag() { PATIENCE=60 ctl "$OWN_MEMBER" defrag >/dev/null; }
-disarm() { ctl "$OWN_MEMBER" alarm disarm >/dev/null; }
+size() { echo "bytes $(print_database_bytes)"; }
+
+# Every member compacts for itself, and --physical waits only for the member that is asked.
+shrink() {
+  local current output
+  current=$(revision)
+  [ -n "$current" ] || refuse "it does not answer; pulumi up starts it, or says why it cannot"
+  output=$(PATIENCE=$LONG_SEC ctl "$OWN_MEMBER" compact --physical "$current" 2>&1) ||
+    contains "$output" "has been compacted" || refuse "etcdctl compact failed: $(print_etcdctl_reason "$output")"
+  output=$(PATIENCE=$LONG_SEC ctl "$OWN_MEMBER" defrag 2>&1) || refuse "etcdctl defrag failed: $(echo "$output" | tail -n 1)"
+  await_own
+}
+
+# etcdctl ends all alarms at once, and CORRUPT keeps clients from data that may be wrong.
+disarm() {
+  local alarms
+  alarms=$(list_alarms "$OWN_MEMBER") || refuse "it does not list its alarms"
+  if [ "${ALARM:?}" != CORRUPT ] && has_line "$alarms" CORRUPT; then refuse "the alarm CORRUPT must be ended first"; fi
+  ctl "$OWN_MEMBER" alarm disarm >/dev/null
+}

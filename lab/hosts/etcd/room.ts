@@ -8,7 +8,7 @@ import {
 } from "../../../components/internal/index.ts";
 import { remountAdvice } from "../remount.ts";
 import type { HostSession } from "../session.ts";
-import { etcdScriptText } from "./script.ts";
+import { type EtcdHost, etcdScriptText } from "./script.ts";
 
 export const ETCD_STORAGE_SCRIPT = new URL("room.sh", import.meta.url);
 
@@ -21,18 +21,27 @@ export interface EtcdStorage {
   readonly verdict: readonly Finding[];
   /** Why the verdict is incomplete; empty if the verdict is complete. */
   readonly unknown: readonly string[];
+  /** The names of the members with the same data, largest group first; empty unless they differ. */
+  readonly groups: readonly (readonly string[])[];
+  readonly alarms: readonly string[];
 }
 
 /** Every member hashes its database in turn. */
 const VERDICT_MS = 60_000;
 
+type Peer = Pick<EtcdHost, "name" | "client">;
+
+/** Returns the variable PEERS of room.sh. */
+export const peersOf = (members: readonly Peer[]): string =>
+  members.map(({ name, client }) => `${name} ${client}`).join("\n");
+
 /** Returns undefined if the host of the member `name` does not respond. */
 export async function readEtcdStorage(
   session: HostSession,
   name: string,
-  members: readonly { readonly name: string; readonly client: string }[],
+  members: readonly Peer[],
 ): Promise<EtcdStorage | undefined> {
-  const PEERS = members.map((member) => `${member.name} ${member.client}`).join("\n");
+  const PEERS = peersOf(members);
   const script = etcdScriptText(ETCD_STORAGE_SCRIPT, "room", { NAME: name, PEERS });
   const text = await session.run(["sh", "-c", script], VERDICT_MS).catch(() => undefined);
   return text === undefined ? undefined : parseEtcdStorage(readFacts(text));
@@ -48,10 +57,10 @@ export function parseEtcdStorage({ get, all }: Facts): EtcdStorage {
     data: get("data") ?? "unknown",
     verdict,
     unknown: all("unknown"),
+    groups: all("group").map((names) => names.split(", ")),
+    alarms: all("alarm"),
   };
 }
-
-export const megabytes = (bytes: number): string => `${Math.floor(bytes / 1e6)} MB`;
 
 /** Reports data that etcd cannot use, although the data may be whole. */
 function unusableDataFinding(folder: string, condition: string): Finding | undefined {

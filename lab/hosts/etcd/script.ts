@@ -5,77 +5,93 @@ import {
   readScript,
   scriptOf,
 } from "../../../components/internal/index.ts";
-import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { failWith, LabError } from "../errors.ts";
-import { askOverSsh } from "../overSsh.ts";
 import type { HostSession } from "../session.ts";
-import { type EtcdKey, readKeys } from "./keys.ts";
+import { type PrepareShell, type ScriptOutput, type Streaming, streamScript } from "../stream.ts";
 
-const SCRIPT_SEC = 120;
+/** An etcd member, and the ways to its host. */
+export interface EtcdHost {
+  readonly name: string;
+  /** The member's URL for clients. */
+  readonly client: string;
+  /** The member's URL for the other members. */
+  readonly peer: string;
+  readonly session: Pick<HostSession, "run">;
+  readonly prepareShell: PrepareShell;
+}
+
+/** A call of a script's function, which prints its results as `KEY VALUE` lines. */
+export interface EtcdCall {
+  readonly script: URL;
+  readonly verb: string;
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The size of the data that the call works on, with which its time limits grow. */
+  readonly bytes?: number;
+}
+
+const SCRIPT_SEC = 300;
+/** The slowest transfer that the time limit allows for, in bytes per second. */
+const LEAST_RATE = 100_000;
 /**
  * How many seconds a timed-out etcd script gets to exit before it is killed. The caller then waits
  * the same time again for the script's output.
  */
 const GRACE_SEC = 30;
-const BOUNDED = ["timeout", "-k", String(GRACE_SEC), String(SCRIPT_SEC), "sh", "-s"];
-const LIMIT_MS = (SCRIPT_SEC + 2 * GRACE_SEC) * 1_000;
 
-/**
- * Returns shell code that sets the variables, includes an etcd script and calls the script's
- * function `verb`. The function prints its results as `KEY VALUE` lines.
- */
+/** Returns shell code that sets the variables, includes an etcd script and calls `verb`. */
 export const etcdScriptText = (
   script: URL,
   verb: string,
   variables: Readonly<Record<string, string>>,
 ): string => ["set -eu", assignments(variables), readScript(script), verb].join("\n");
 
-// An etcd script is piped to `sh -s`, so a command that reads stdin could consume the rest of the
-// script. Wrapping the script in a subshell prevents that, because a shell parses a whole subshell
-// before running it.
-const inputOf = (...verb: Parameters<typeof etcdScriptText>): string =>
-  `(\n${etcdScriptText(...verb)}\n) </dev/null`;
+function commandOf(name: string, { script, verb, variables, bytes = 0 }: EtcdCall) {
+  const limitSec = SCRIPT_SEC + Math.ceil(bytes / LEAST_RATE);
+  const SIZE_MB = String(Math.ceil(bytes / 1e6));
+  const text = etcdScriptText(script, verb, { NAME: name, SIZE_MB, ...variables });
+  return {
+    command: ["timeout", "-k", String(GRACE_SEC), String(limitSec), "sh", "-s"],
+    // A command that reads its standard input could consume the rest of the script. A shell parses
+    // a whole subshell before running it.
+    input: `(\n${text}\n) </dev/null`,
+    timeoutMs: (limitSec + 2 * GRACE_SEC) * 1_000,
+  };
+}
 
-/**
- * Runs one function of an etcd script on a member's host and returns the `KEY VALUE` facts that the
- * function printed. Throws a LabError if the script fails.
- */
+/** Runs a call on a member's host. Throws a LabError if the script fails. */
 export async function etcdScript(
-  { name, session }: { readonly name: string; readonly session: HostSession },
-  script: URL,
-  verb: string,
-  variables: Readonly<Record<string, string>>,
+  { name, session }: Pick<EtcdHost, "name" | "session">,
+  call: EtcdCall,
 ): Promise<Facts> {
-  return readFacts(
-    await session
-      .run(BOUNDED, LIMIT_MS, inputOf(script, verb, variables))
-      .catch(failWith(`${name}: `)),
-  );
+  const { command, input, timeoutMs } = commandOf(name, call);
+  return readFacts(await session.run(command, timeoutMs, input).catch(failWith(`${name}: `)));
 }
 
-/**
- * Runs a function of an etcd script that prints `KEY VALUE` facts, then a NUL byte, then binary
- * data. Returns the facts and the data, and throws a LabError if the script fails.
- */
-export async function etcdDownload(
-  name: string,
-  access: HostAccess,
-  ...verb: Parameters<typeof etcdScriptText>
-): Promise<{ readonly facts: Facts; readonly bytes: Buffer }> {
-  const timeoutMs = LIMIT_MS * (access.slowness ?? 1);
-  const { bytes: sent } = await askOverSsh(access, scriptOf(BOUNDED, inputOf(...verb)), {
-    timeoutMs,
-  }).catch(failWith(`${name}: `));
-  const end = sent.indexOf(0);
-  return { facts: readFacts(sent.toString("utf8", 0, end)), bytes: sent.subarray(end + 1) };
+/** Like {@link etcdScript}, for a large output. The script gets `input` on the descriptor 3. */
+export function etcdStream<T>(
+  { name, prepareShell }: EtcdHost,
+  call: EtcdCall & Omit<Streaming, "timeoutMs">,
+  read: (output: ScriptOutput) => Promise<T>,
+): Promise<T> {
+  const { command, input, timeoutMs } = commandOf(name, call);
+  const script = `exec 3<&0\n${scriptOf(command, input)}`;
+  return streamScript(prepareShell, script, { ...call, timeoutMs }, read).catch((error) => {
+    // An error with `syscall` comes from a file on this machine.
+    if (error instanceof LabError || error.syscall) throw error;
+    return failWith(`${name}: `)(error);
+  });
 }
 
-/**
- * Parses the etcd keys that a script printed as the facts `PREFIX.v2` and `PREFIX.v3`. Throws a
- * LabError if either listing is invalid.
- */
-export function keysIn(facts: Facts, prefix: string, host: string): EtcdKey[] {
-  const keys = readKeys(facts.get(`${prefix}.v2`), facts.get(`${prefix}.v3`));
-  if (!keys) throw new LabError(`etcd on ${host} did not list its keys; try again`);
-  return keys;
+/** Reads facts up to the line `mark`, and passes each fact `step` on at once. */
+export async function factsUntil(
+  output: ScriptOutput,
+  mark: string,
+  onStep?: (text: string) => void,
+): Promise<Facts> {
+  const lines: string[] = [];
+  for (let line = await output.line(); line !== mark; line = await output.line()) {
+    if (line.startsWith("step ")) onStep?.(line.slice("step ".length));
+    else lines.push(line);
+  }
+  return readFacts(lines.join("\n"));
 }

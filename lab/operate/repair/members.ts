@@ -1,6 +1,14 @@
+import { join } from "node:path";
 import { type Finding, problem } from "../../../components/internal/index.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
+import { saveBackup } from "../../etcd/backup.ts";
+import type { OperatedCluster } from "../../etcd/cluster.ts";
+import { quotaSteps, readVerdict } from "../../etcd/repairs.ts";
+import { LabError } from "../../hosts/errors.ts";
 import { etcdStorageProblems, needsChoice, readEtcdStorage } from "../../hosts/etcd/room.ts";
 import { etcdHealthy } from "../../hosts/etcd.ts";
+import { shellOn } from "../../hosts/overSsh.ts";
+import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { contextOf } from "../../verify/findings/context.ts";
 import { type Member, membersOf } from "../../verify/findings/host.ts";
@@ -8,6 +16,47 @@ import { type Member, membersOf } from "../../verify/findings/host.ts";
 /** Returns the members of an environment's etcd cluster, each with a new session on its host. */
 export const memberSessions = (environment: string, outputs: Outputs): Member[] =>
   membersOf(contextOf(environment, outputs));
+
+export const backupsFolder = (environment: string): string =>
+  join(PROJECT, ".dockernet", "backups", environment);
+
+/** Returns an environment's etcd cluster. Throws a LabError if the environment has none. */
+export function clusterOfLab(environment: string, outputs: Outputs): OperatedCluster {
+  const members = memberSessions(environment, outputs).map((member) => {
+    const shell = shellOn(hostNamed(outputs.hosts, member.name));
+    return { ...member, prepareShell: async () => ({ shell, removeKeys() {} }) };
+  });
+  if (members.length === 0)
+    throw new LabError(
+      `environment ${environment} has no etcd cluster; the labs etcd and overlay have one`,
+    );
+  const commands = {
+    backup: `npx lab backup ${environment}`,
+    recover: `npx lab recover ${environment}`,
+    diagnose: `npx lab explain ${environment} 9.3`,
+  };
+  return { origin: environment, members, backupsFolder: backupsFolder(environment), commands };
+}
+
+/** Backs up an environment's etcd before a repair, from the member `from` if one is named. */
+export function backUpBeforeRepair(
+  environment: string,
+  outputs: Outputs,
+  from?: string,
+): Promise<unknown> {
+  const progress = { report: (line: string) => console.log(`backup: ${line}`), show() {} };
+  return saveBackup(clusterOfLab(environment, outputs), progress, { from });
+}
+
+/** Returns a step that compacts and defragments etcd if its database has reached the quota. */
+export async function etcdQuotaSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
+  if (memberSessions(environment, outputs).length === 0) return [];
+  const cluster = clusterOfLab(environment, outputs);
+  // The checks report hosts that do not answer.
+  const found = await readVerdict(cluster).catch(() => undefined);
+  const steps = found ? quotaSteps(cluster, found) : [];
+  return steps.map((step) => ({ ...step, what: `etcd: ${step.what}` }));
+}
 
 /**
  * Returns the etcd members that `pulumi up` will let join anew, because etcd cannot use their data

@@ -2,11 +2,11 @@ import type { StoredResource } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { machineNames } from "../../hosts/machines.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { saveBackup } from "../backup/backup.ts";
 import { deleteFromState, pulumi, replace } from "../state/pulumi.ts";
 import { readExport, urnsOf } from "../state/stackExport.ts";
 import { removeUnknown } from "./leftovers.ts";
 import { forgetMachines } from "./machines.ts";
+import { backUpBeforeRepair } from "./members.ts";
 import { ownedBy } from "./owned.ts";
 
 /**
@@ -67,14 +67,12 @@ export const hasNodes = async (environment: string): Promise<boolean> =>
  */
 export async function renewNodes(environment: string, outputs: Outputs): Promise<void> {
   if (outputs.topology.nodes.some(({ kind }) => kind === "member")) {
-    await saveBackup(environment, outputs, (line) => console.log(`backup: ${line}`)).catch(
-      (error: Error) => {
-        throw new LabError(
-          `${error.message}\nnothing was removed; if no data is needed: ` +
-            "npx pulumi destroy, then npm start",
-        );
-      },
-    );
+    await backUpBeforeRepair(environment, outputs).catch((error: Error) => {
+      throw new LabError(
+        `${error.message}\nnothing was removed; if no data is needed: ` +
+          "npx pulumi destroy, then npm start",
+      );
+    });
   }
   const machines = new Set(machineNames(outputs.topology).keys());
   await (machines.size > 0 ? forgetMachines(environment, machines) : removeNodes(environment));

@@ -4,11 +4,10 @@ import { LabError } from "../../hosts/errors.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
 import { step } from "../../recovery/step.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
-import { saveBackup } from "../backup/backup.ts";
 import { judgeQuorum, memberStatesOf, membersInState } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
 import { pulumi } from "../state/pulumi.ts";
-import { divergence, memberSessions } from "./members.ts";
+import { backUpBeforeRepair, divergence, memberSessions } from "./members.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
   memberStatesOf(
@@ -61,13 +60,12 @@ export async function survivorSteps(
       `--from: expected a member that has its data, ${choice}; got ${JSON.stringify(survivor)}`,
     );
   }
-  const report = (line: string) => console.log(`backup: ${line}`);
   return [
     step({
       id: "etcd-backup",
       what: withQuorum.length > 0 ? "etcd's members do not agree" : "etcd has no quorum",
       fix: `takes a backup from ${survivor}`,
-      repair: () => saveBackup(environment, outputs, report, { from: survivor }),
+      repair: () => backUpBeforeRepair(environment, outputs, survivor),
     }),
     step({
       id: "etcd-survivor",

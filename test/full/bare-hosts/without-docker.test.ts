@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import type { Finding } from "../../../components/internal/util/finding.ts";
-import { backupsFolder } from "../../../lab/operate/backup/backupFile.ts";
+import { backupsFolder } from "../../../lab/operate/repair/members.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { makeEnvironment, recovers } from "../../support/environment/environment.ts";

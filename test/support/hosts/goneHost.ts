@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
-import { backupsFolder } from "../../../lab/operate/backup/backupFile.ts";
+import { backupsFolder } from "../../../lab/operate/repair/members.ts";
 import { begin, NPX_PULUMI } from "../environment/begin.ts";
 import { failures } from "../environment/environment.ts";
 import { labCommand } from "../environment/labCommand.ts";

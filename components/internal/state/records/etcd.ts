@@ -27,6 +27,7 @@ export const EtcdMemberRecord = defineRecord({
     token: TOKEN,
     address: text("ADDRESS"),
     peerPort: number("PEER_PORT"),
+    clientPort: number("CLIENT_PORT"),
     flags: FLAGS,
     /** The CAs that the member trusts; empty without TLS. */
     ca: added(text("CA"), ""),
@@ -83,4 +84,10 @@ export const EtcdCertificatesRecord = defineRecord({
     keepsCa: optional(text("KEEPS_CA")),
   },
   convert: ({ discarded = "", keepsCa = "", ...settings }) => ({ ...settings, discarded, keepsCa }),
+});
+
+/** The step that lets an engine keep its networks in etcd. */
+export const StoreEngineRecord = defineRecord({
+  component: "ClusterStoreEngine",
+  fields: { token: text("CLUSTER") },
 });

@@ -9,6 +9,7 @@ const MEMBER = {
   token: "t",
   address: "10.0.0.1",
   peerPort: 2380,
+  clientPort: 2379,
   flags: {},
   ca: "",
 };

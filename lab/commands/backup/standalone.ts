@@ -1,0 +1,26 @@
+import { Command } from "commander";
+import {
+  type ClusterOptions,
+  findCluster,
+  withClusterOptions,
+} from "../terminal/clusterOptions.ts";
+import { outliveReader } from "../terminal/pipe.ts";
+import { asBackupCommand, type BackupOptions, backUp } from "./run.ts";
+
+export function standaloneBackup(): Command {
+  const command = new Command("backup").summary("copy a stack's etcd cluster into a file");
+  const folder = "~/.local/state/dockernet/backups/ORGANIZATION/PROJECT/STACK/CLUSTER";
+  return withClusterOptions(asBackupCommand(command, folder)).action(backup);
+}
+
+async function backup(
+  file: string | undefined,
+  options: BackupOptions & ClusterOptions,
+): Promise<void> {
+  outliveReader();
+  const { cluster } = await findCluster(options);
+  const { hadQuorum } = await backUp(cluster, file, options);
+  if (hadQuorum) return;
+  // cron mails what a job prints on standard error.
+  console.error(`warning: etcd has no quorum; ${cluster.commands.diagnose} says why`);
+}

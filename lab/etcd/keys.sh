@@ -1,0 +1,121 @@
+# shellcheck source-path=lab/etcd
+# Lists the keys of an etcd member, for keys.ts. A listing has these lines:
+#   keys
+#   v2 JSON  all v2 keys, as etcd sends them; only if the member serves the v2 API
+#   v3 JSON  one line for each v3 key, in the order of the keys' bytes
+#   listed   or `unlisted` if the member has not sent all keys
+#
+# With python3, the SHA-256 hash of a value stands in place of the value, which keeps a listing
+# small. Without python3, the workstation computes the hashes.
+. ../hosts/etcd/client.sh
+
+# etcd builds a whole response in memory, so the v3 keys are read in pages of about this size.
+PAGE_BYTES=32000000
+MOST_KEYS_IN_PAGE=50000
+# Stands in a page of which a part is missing. Neither base64 nor a number has this character.
+GAP='!'
+
+# list_keys URL [local]: with `local`, reads only the member's own data, which needs no quorum.
+list_keys() {
+  echo keys
+  if print_v2_line "$@" && print_v3_lines "$@"; then echo listed; else echo unlisted; fi
+}
+
+print_v2_line() {
+  local response query='recursive=true&quorum=true'
+  serves_v2 || return 0
+  [ -z "${2-}" ] || query='recursive=true'
+  response=$({ api "$1/v2/keys/?$query" || echo "$GAP"; } | hash_v2_values) || return
+  case $response in *"$GAP") return 1 ;; esac
+  echo "v2 $response"
+}
+
+hash_v2_values() {
+  if ! command -v python3 >/dev/null; then
+    tr -d '\n'
+    return
+  fi
+  python3 -I -c '
+import hashlib, json, sys
+def hashed(item):
+    if isinstance(item.get("value"), str):
+        item["sha256"] = hashlib.sha256(item.pop("value").encode()).hexdigest()
+    return item
+json.dump(json.load(sys.stdin, object_hook=hashed), sys.stdout)
+' 2>/dev/null
+}
+
+print_v3_lines() {
+  local url="$1" consistency="${2:+--consistency=s}" first_key='\x00'
+  local limit page count
+  limit=$(print_page_limit "$url" "$consistency") || return
+  while :; do
+    # An argument cannot have a NUL byte, but a key in the text of a transaction can.
+    page=$(print_page "$url" "get $consistency --from-key --limit $limit \"$first_key\"") || return
+    case $page in *"$GAP"*) return 1 ;; '') return 0 ;; esac
+    echo "$page" || return
+    count=$(echo "$page" | wc -l) || return
+    [ "$count" -ge "$limit" ] || return 0
+    first_key=$(echo "$page" | tail -n 1 | print_next_key) || return
+  done
+}
+
+# print_page_limit URL CONSISTENCY: prints how many keys of the average size fill a page.
+print_page_limit() {
+  local fields count bytes limit
+  # shellcheck disable=SC2086 # a flag or none
+  fields=$(ctl "$1" get '' --prefix --keys-only --limit 1 $2 -w fields) || return
+  count=$(echo "$fields" | sed -n 's/^"Count" : //p') || return
+  bytes=$(print_status_field "$1" DBSize) || return
+  limit=$((1 + ${count:?} * PAGE_BYTES / (1 + ${bytes:?})))
+  echo "$((limit < MOST_KEYS_IN_PAGE ? limit : MOST_KEYS_IN_PAGE))"
+}
+
+# print_page URL REQUEST: etcdctl prints protobuf four times as fast as JSON.
+print_page() {
+  local format=json reader=split_json_page
+  if command -v python3 >/dev/null; then format=protobuf reader=hash_protobuf_page; fi
+  {
+    printf '\n%s\n\n\n' "$2" | { PATIENCE=$LONG_SEC ctl_on_input "$1" txn -w "$format" || echo "$GAP" >&4; } |
+      "$reader"
+  } 4>&1
+}
+
+# A key's object has no other object inside, and base64 has no braces.
+split_json_page() { tr '{}' '[\n*]' | sed -n 's/^"key":.*/v3 {&}/p'; }
+
+# Reads a TxnResponse of etcd's rpc.proto.
+hash_protobuf_page() {
+  python3 -I -c '
+import base64, hashlib, sys
+def number(data, at):
+    value = shift = 0
+    while data[at] > 127:
+        value, shift, at = value | data[at] - 128 << shift, shift + 7, at + 1
+    return value | data[at] << shift, at + 1
+def fields(data, at=0):
+    while at < len(data):
+        tag, at = number(data, at)
+        value, at = number(data, at)
+        if tag & 7 == 2:
+            value, at = data[at:at + value], at + value
+        yield tag >> 3, value
+RESPONSE, RANGE, KVS = 3, 1, 2
+KEY, MOD_REVISION, VALUE, LEASE = 1, 3, 5, 6
+response = dict(fields(memoryview(sys.stdin.buffer.read())))[RESPONSE]
+for field, content in fields(dict(fields(response))[RANGE]):
+    if field == KVS:
+        kv = dict(fields(content))
+        key, value = base64.b64encode(kv[KEY]).decode(), base64.b64encode(kv.get(VALUE, b""))
+        print("v3 {\"key\":\"%s\",\"mod_revision\":%d,\"lease\":%d,\"sha256\":\"%s\"}"
+              % (key, kv[MOD_REVISION], kv.get(LEASE, 0), hashlib.sha256(value).hexdigest()))
+' 2>/dev/null
+}
+
+# Reads the line of a v3 key, and prints the least key after that key, in escapes of Go.
+print_next_key() {
+  local hex
+  hex=$(cut -d '"' -f 4 | base64 -d | od -An -v -tx1 | tr -d ' \n') || return
+  [ -n "$hex" ] || return 1
+  echo "${hex}00" | sed 's/../\\x&/g'
+}
