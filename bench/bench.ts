@@ -39,8 +39,8 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   swarm,
   outages,
   verdict: benchmarkVerdict,
-  etcd: async (run) =>
-    `${report("N members", await benchmarkMemberAdd(run))}\n\n${report("N megabytes of keys", await benchmarkBackup(run))}`,
+  etcd: async (run) => report("N members", await benchmarkMemberAdd(run)),
+  backup: benchmarkBackup,
 };
 
 await main(async () => {

@@ -1,15 +1,13 @@
-import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { rmSync } from "node:fs";
+import { rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import pMap from "p-map";
 import { stdinShellCommand } from "../components/internal/shell/hostShell.ts";
 import { run } from "../components/internal/util/run.ts";
-import { shellOn } from "../lab/hosts/overSsh.ts";
-import { makeEnvironment } from "../test/support/environment/environment.ts";
-import { labCommand } from "../test/support/environment/labCommand.ts";
+import { runOverSsh, shellOn } from "../lab/hosts/overSsh.ts";
 import { plainClient, startWriter } from "../test/support/etcd/client.ts";
+import { bundle } from "../toolchain/package/bundle.js";
 import { SetupError } from "../toolchain/step.ts";
 import {
   type BenchmarkRun,
@@ -30,7 +28,12 @@ import { benchmarkProject } from "./project.ts";
 const CONNECTED_MS = 6_000;
 
 /** Creates three practice nodes, and the project of a cluster with `members` members on them. */
-async function makeCluster({ work, signal }: BenchmarkRun, folder: string, members: number) {
+async function makeCluster(
+  { work, signal }: BenchmarkRun,
+  folder: string,
+  members: number,
+  more: Readonly<Record<string, string>> = {},
+) {
   const nodes = await makeNodes(3, "node");
   const hosts = nodes.addresses.map(
     (address, index): EtcdHost => ({
@@ -39,7 +42,7 @@ async function makeCluster({ work, signal }: BenchmarkRun, folder: string, membe
       hostKey: nodes.hostKeys[index] ?? "",
     }),
   );
-  const { begin, call, end } = benchmarkProject(
+  const { begin, call, inProject, end } = benchmarkProject(
     new URL("etcd/cluster", import.meta.url),
     join(work, folder),
     signal,
@@ -49,7 +52,8 @@ async function makeCluster({ work, signal }: BenchmarkRun, folder: string, membe
     hosts: hosts as [EtcdHost, EtcdHost, EtcdHost],
     keyFile: nodes.keyFile,
     call,
-    deploy: () => begin(settings).then(() => call("up")),
+    inProject,
+    deploy: () => begin({ ...settings, ...more }).then(() => call("up")),
     remove: () => end().finally(nodes.remove),
   };
 }
@@ -113,65 +117,84 @@ export async function benchmarkVerdict(benchmark: BenchmarkRun): Promise<string>
   }
 }
 
-const MEGABYTES = 100;
 /** The size of each value that the benchmarks write to etcd. */
 const VALUE_BYTES = 10_000;
-const NODE = "docker-node1";
+/** With 800 MB of such values, the database has about 1 GB. */
+const BACKUP_MEGABYTES = [1, 100, 800];
 
-export async function benchmarkBackup(benchmark: BenchmarkRun): Promise<Timing[]> {
-  const environment = await makeEnvironment({ labs: ["overlay"] }, "bench");
+/**
+ * Times the package's backup and restore of one member, with and without the v2 API. etcdctl saves
+ * a snapshot on the host, and sends it through the same SSH login.
+ */
+export async function benchmarkBackup(benchmark: BenchmarkRun): Promise<string> {
+  const command = join(benchmark.work, "dockernet.cjs");
+  await bundle(command);
+  const tables: string[] = [];
+  for (const enableV2 of [true, false]) {
+    const timings = await timeBackups(benchmark, command, enableV2);
+    const title = `N megabytes of keys, enableV2: ${enableV2}`;
+    tables.push(report(title, timings), report("Their peak memory", timings, "MiB"));
+  }
+  return tables.join("\n\n");
+}
+
+async function timeBackups(benchmark: BenchmarkRun, command: string, enableV2: boolean) {
+  const cluster = await makeCluster(benchmark, `backup-${enableV2}`, 1, {
+    enableV2: `${enableV2}`,
+  });
+  const [{ name, address, hostKey }] = cluster.hosts;
+  const access = {
+    address,
+    port: 22,
+    user: "root",
+    sudo: false,
+    hostKey,
+    keyFile: cluster.keyFile,
+  };
+  const file = join(benchmark.work, "etcd.tar");
+  const dockernet = (...args: string[]) =>
+    cluster.inProject(process.execPath, command, ...args, file, "--stack", "bench");
+  const ours: ComparedTool = {
+    name: "dockernet",
+    tasks: {
+      backup: () => dockernet("backup"),
+      restore: () => dockernet("restore", "--yes", "--overwrite"),
+    },
+    async after() {
+      rmSync(file, { force: true });
+      await runOverSsh(access, `rm -rf /var/lib/dockernet-etcd-${name}/data.before-*`);
+    },
+  };
+  const input =
+    "set -e; cd /var/tmp; etcdctl --command-timeout 10m snapshot save saved.db >&2; cat saved.db; rm saved.db";
+  const fetch = ["-ec", '"$@" >"$0"; sync "$0"', file, ...stdinShellCommand(shellOn(access))];
+  const etcdctl: ComparedTool = {
+    name: "etcdctl",
+    tasks: { backup: () => run("sh", fetch, { input }) },
+    async after() {
+      console.log(`the snapshot has ${statSync(file).size} bytes`);
+      rmSync(file);
+    },
+  };
   try {
-    await environment.stack.up();
-    const access = (await environment.outputs()).hosts[NODE] ?? assert.fail(NODE);
-    await fill(access.address, MEGABYTES, benchmark.signal);
-    const file = join(benchmark.work, "etcd.tar");
-    const labBackup: ComparedTool = {
-      name: "lab backup",
-      tasks: {
-        backup: async () => {
-          const { code, stdout, stderr } = await labCommand(environment, "backup", file);
-          if (code !== 0) throw new SetupError(`${stdout}${stderr}`);
-        },
-      },
-      after: async () => rmSync(file, { force: true }),
-    };
-    const onNode = (script: string) =>
-      run("docker", ["exec", `dockernet-${environment.name}-${NODE}`, "sh", "-euc", script]);
-    const plain = "/var/tmp/bench-plain";
-    const save = `etcdctl snapshot save ${plain}.db; etcdctl snapshot restore ${plain}.db --data-dir ${plain}`;
-    // For a fair comparison, do the same work as `lab backup` with etcd's own tools, except for the
-    // v2 keys: start an etcd member from the snapshot, list the member's keys, copy both snapshot
-    // files to the workstation's disk and compute their checksum.
-    const verifyAndFetch = async () => {
-      const list = "etcdctl get '' --prefix -w protobuf >/dev/null";
-      const url = "http://127.0.0.1:12379";
-      const input = `set -e; rm -r ${plain}; { ${list}; ${save}; } >&2
-        etcd --data-dir ${plain} --heartbeat-interval 10 --election-timeout 100 --listen-peer-urls http://127.0.0.1:12380 \\
-          --listen-client-urls ${url} --advertise-client-urls ${url} >/dev/null 2>&1 &
-        until ss -Hltn sport = :12379 | grep -q .; do kill -0 $!; sleep 0.02; done
-        ${list} --endpoints ${url}; kill -9 $!; cat ${plain}.db ${plain}/member/snap/db`;
-      const fetch = '"$@" | tee "$0" | openssl sha256; sync "$0"; rm "$0"';
-      await run(
-        "bash",
-        ["-euo", "pipefail", "-c", fetch, file, ...stdinShellCommand(shellOn(access))],
-        {
-          input,
-        },
+    await cluster.deploy();
+    const timings: Timing[] = [];
+    let filled = 0;
+    for (const megabytes of BACKUP_MEGABYTES) {
+      await fill(address, megabytes - filled, benchmark.signal);
+      filled = megabytes;
+      timings.push(
+        ...(await compare(
+          benchmark,
+          [megabytes],
+          () => ours,
+          () => etcdctl,
+        )),
       );
-    };
-    const etcdctl: ComparedTool = {
-      name: "etcdctl",
-      tasks: { backup: () => onNode(save), "proved and fetched": verifyAndFetch },
-      after: () => onNode(`rm -rf ${plain} ${plain}.db`),
-    };
-    return await compare(
-      benchmark,
-      [MEGABYTES],
-      () => labBackup,
-      () => etcdctl,
-    );
+    }
+    return timings;
   } finally {
-    await environment.remove();
+    await cluster.remove();
   }
 }
 
@@ -185,7 +208,7 @@ async function fill(address: string, megabytes: number, signal: AbortSignal): Pr
     numbers,
     async (number) => {
       const body = JSON.stringify({
-        key: encoded(`bench/${number}`),
+        key: encoded(`bench/${megabytes}/${number}`),
         value: encoded(randomBytes(VALUE_BYTES)),
       });
       const response = await fetch(`http://${address}:2379/v3/kv/put`, {

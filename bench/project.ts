@@ -12,6 +12,8 @@ export interface Project {
   readonly begin: (settings: Readonly<Record<string, string>>) => Promise<void>;
   /** Runs `pulumi COMMAND`. The commands `up` and `destroy` skip their preview. */
   readonly call: (command: "up" | "preview" | "destroy", ...args: string[]) => Promise<string>;
+  /** Runs any program in the project's folder, with the variables that lead to the state. */
+  readonly inProject: (program: string, ...args: string[]) => Promise<string>;
   /** Removes the benchmark's Pulumi stack, even if its state still lists resources. */
   readonly end: () => Promise<unknown>;
 }
@@ -48,6 +50,7 @@ export function benchmarkProject(folder: URL, work: string, signal: AbortSignal)
       const unattended = command === "preview" ? [] : ["--yes", "--skip-preview"];
       return pulumi(command, ...unattended, ...args, "--stack", "bench", ...file);
     },
+    inProject: (program, ...args) => run(program, args, { ...options, signal }),
     end: () =>
       run("pulumi", ["stack", "rm", "bench", "--yes", "--force", "--non-interactive"], options),
   };

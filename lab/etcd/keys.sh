@@ -12,7 +12,7 @@
 # etcd builds a whole response in memory, so the v3 keys are read in pages of about this size.
 PAGE_BYTES=32000000
 MOST_KEYS_IN_PAGE=50000
-# Stands in a page of which a part is missing. Neither base64 nor a number has this character.
+# Marks a command's failure in a pipeline. Neither base64 nor a number has this character.
 GAP='!'
 
 # list_keys URL [local]: with `local`, reads only the member's own data, which needs no quorum.
@@ -47,17 +47,15 @@ json.dump(json.load(sys.stdin, object_hook=hashed), sys.stdout)
 
 print_v3_lines() {
   local url="$1" consistency="${2:+--consistency=s}" first_key='\x00'
-  local limit page count
+  local limit summary
   limit=$(print_page_limit "$url" "$consistency") || return
   while :; do
     # An argument cannot have a NUL byte, but a key in the text of a transaction can.
-    page=$(print_page "$url" "get $consistency --from-key --limit $limit \"$first_key\"") || return
-    case $page in *"$GAP"*) return 1 ;; '') return 0 ;; esac
-    echo "$page" || return
-    count=$(echo "$page" | wc -l) || return
-    [ "$count" -ge "$limit" ] || return 0
-    first_key=$(echo "$page" | tail -n 1 | print_next_key) || return
-  done
+    summary=$(relay_page "$url" "get $consistency --from-key --limit $limit -- \"$first_key\"" 4>&1 >&5) || return
+    case $summary in *"$GAP"*) return 1 ;; esac
+    [ "${summary%% *}" -ge "$limit" ] || return 0
+    first_key=$(print_next_key "${summary#* }") || return
+  done 5>&1
 }
 
 # print_page_limit URL CONSISTENCY: prints how many keys of the average size fill a page.
@@ -71,18 +69,21 @@ print_page_limit() {
   echo "$((limit < MOST_KEYS_IN_PAGE ? limit : MOST_KEYS_IN_PAGE))"
 }
 
-# print_page URL REQUEST: etcdctl prints protobuf four times as fast as JSON.
-print_page() {
+# relay_page URL REQUEST: prints the lines of a page. Prints the number of its keys and its last key
+# to the descriptor 4. etcdctl prints protobuf four times as fast as JSON.
+relay_page() {
   local format=json reader=split_json_page
   if command -v python3 >/dev/null; then format=protobuf reader=hash_protobuf_page; fi
-  {
-    printf '\n%s\n\n\n' "$2" | { PATIENCE=$LONG_SEC ctl_on_input "$1" txn -w "$format" || echo "$GAP" >&4; } |
-      "$reader"
-  } 4>&1
+  printf '\n%s\n\n\n' "$2" |
+    { PATIENCE=$LONG_SEC ctl_on_input "$1" txn -w "$format" || echo "$GAP" >&4; } |
+    { "$reader" || echo "$GAP" >&4; } |
+    awk '/^"key":/ { print "v3 {" $0 "}"; count++; last = $0 }
+      END { split(last, words, "\""); print count + 0, words[4] >"/dev/stderr" }' 2>&4
 }
 
-# A key's object has no other object inside, and base64 has no braces.
-split_json_page() { tr '{}' '[\n*]' | sed -n 's/^"key":.*/v3 {&}/p'; }
+# A reader prints the fields of each key's object on one line. In etcdctl's JSON, such an object has
+# no other object inside, and base64 has no braces.
+split_json_page() { tr '{}' '[\n*]'; }
 
 # Reads a TxnResponse of etcd's rpc.proto.
 hash_protobuf_page() {
@@ -107,15 +108,15 @@ for field, content in fields(dict(fields(response))[RANGE]):
     if field == KVS:
         kv = dict(fields(content))
         key, value = base64.b64encode(kv[KEY]).decode(), base64.b64encode(kv.get(VALUE, b""))
-        print("v3 {\"key\":\"%s\",\"mod_revision\":%d,\"lease\":%d,\"sha256\":\"%s\"}"
+        print("\"key\":\"%s\",\"mod_revision\":%d,\"lease\":%d,\"sha256\":\"%s\""
               % (key, kv[MOD_REVISION], kv.get(LEASE, 0), hashlib.sha256(value).hexdigest()))
 ' 2>/dev/null
 }
 
-# Reads the line of a v3 key, and prints the least key after that key, in escapes of Go.
+# print_next_key KEY: KEY is in base64. Prints the least key after KEY, in the escapes of Go.
 print_next_key() {
   local hex
-  hex=$(cut -d '"' -f 4 | base64 -d | od -An -v -tx1 | tr -d ' \n') || return
+  hex=$(echo "$1" | base64 -d | od -An -v -tx1 | tr -d ' \n') || return
   [ -n "$hex" ] || return 1
   echo "${hex}00" | sed 's/../\\x&/g'
 }

@@ -103,7 +103,7 @@ function entry(
  * Matches a JSON field whose number has so many digits that JavaScript may round it. Text inside a
  * JSON string never matches, because every quote in a string is preceded by a backslash.
  */
-const LONG = /(?<=\w)(": ?)(-?\d{16,})/g;
+const LONG = /("(?<!\\"): ?)(-?\d{16,})/g;
 
 const parsedExactly = (text: string): unknown =>
   parseJsonOrUndefined(text.replaceAll(LONG, '$1"$2"'));

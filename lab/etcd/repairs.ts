@@ -78,7 +78,9 @@ export function agreementSteps(
   const [largest, ...others] = groups;
   // A member that does not answer may be the reason for the alarm.
   if (!largest) return unknown.length === 0 ? alarmSteps : undefined;
-  if (2 * largest.length <= cluster.members.length) return undefined;
+  const size = cluster.members.length;
+  // etcd adds no member while another member is silent.
+  if (2 * largest.length <= size || groups.flat().length < size) return undefined;
   const minority = others.flat().join(", ");
   const replacement = {
     ...difference,
@@ -108,8 +110,12 @@ async function replaceMinority(
     throw new LabError(`etcd has changed since the plan; run ${cluster.commands.recover} again`);
   const replacement = { stamp: stampOf(new Date()), bytes: await databaseBytesOf(sponsor) };
   const joiners = cluster.members.filter(({ name }) => others.flat().includes(name));
-  // A member that joins gets its data from the leader, so no member of the minority may still lead.
-  for (const joiner of joiners) await etcdScript(joiner, { script: REPLACE_SCRIPT, verb: "halt" });
+  // A member that joins gets its data from the leader, so the whole minority leaves first.
+  for (const joiner of joiners) {
+    await etcdScript(joiner, { script: REPLACE_SCRIPT, verb: "halt" });
+    const variables = { PEER: joiner.peer };
+    await etcdScript(sponsor, { script: REPLACE_SCRIPT, verb: "expel", variables });
+  }
   for (const joiner of joiners) console.log(await joinAnew(joiner, sponsor, replacement));
   await requireAgreement(cluster);
 }

@@ -4,14 +4,14 @@
 #
 # Verbs:
 #   halt   stops the member; its data stays in place
-#   add    runs on a member of the cluster that goes on: adds JOINER to that cluster, in place of
-#          an earlier member at PEER, and prints the fact `initial`
+#   expel  runs on a member of the cluster that goes on: removes the member at PEER, if there is any
+#   add    runs on that member too: adds JOINER at PEER, and prints the fact `initial`
 #   join   moves the data aside, prints the fact `aside`, and joins the members INITIAL
 #
 # Variables:
 #   NAME, SIZE_MB  as in client.sh
 #   STAMP          the time that names the folder with the former data
-#   JOINER, PEER   for `add`: the name and the peer URL of the joining member
+#   JOINER, PEER   the name and the peer URL of the other member
 #   INITIAL        for `join`: the value of --initial-cluster, as printed by `add`
 . ../hosts/etcd/client.sh
 
@@ -33,24 +33,32 @@ halt() {
   stop_member
 }
 
+expel() { change_members remove_peer; }
+
 add() {
-  local deadline answer
-  deadline=$(print_deadline "$LONG_SEC")
-  # etcd refuses a change of its members until they have been connected for 5 seconds.
-  until answer=$(register_joiner 2>&1); do
-    if is_past "$deadline"; then refuse "it has not added the member $JOINER: $(echo "$answer" | tail -n 1)"; fi
-    sleep 0.5
-  done
+  change_members add_peer
   echo "$answer" | sed -n 's/^ETCD_INITIAL_CLUSTER="\(.*\)"$/initial \1/p'
 }
 
-register_joiner() {
-  local rows former_id
-  rows=$(ctl "$OWN_MEMBER" member list) || return
-  former_id=$(echo "$rows" | awk -F ', ' -v peer="${PEER:?}" '$4 == peer { print $1 }') || return
-  [ -z "$former_id" ] || ctl "$OWN_MEMBER" member remove "$former_id" || return
-  ctl "$OWN_MEMBER" member add "${JOINER:?}" --peer-urls "$PEER"
+# change_members COMMAND: sets `answer` to the output of COMMAND. etcd refuses a change of its
+# members until they have been connected for 5 seconds.
+change_members() {
+  local deadline
+  deadline=$(print_deadline "$LONG_SEC")
+  until answer=$("$1" 2>&1); do
+    if is_past "$deadline"; then refuse "it has not changed the member at $PEER: $(echo "$answer" | tail -n 1)"; fi
+    sleep 0.5
+  done
 }
+
+remove_peer() {
+  local rows id
+  rows=$(ctl "$OWN_MEMBER" member list) || return
+  id=$(echo "$rows" | awk -F ', ' -v peer="${PEER:?}" '$4 == peer { print $1 }') || return
+  [ -z "$id" ] || ctl "$OWN_MEMBER" member remove "$id"
+}
+
+add_peer() { ctl "$OWN_MEMBER" member add "${JOINER:?}" --peer-urls "${PEER:?}"; }
 
 join() {
   take_turn

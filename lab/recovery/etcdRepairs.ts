@@ -38,7 +38,7 @@ export function repairsOf(cluster: RecordedCluster, found: EtcdStorage | Error):
   const advice = doubts.map((doubt) => `${subject}: ${doubt}. ${diagnose} mends that, or says why`);
   if (!agreement) {
     const fault = found.verdict.find(needsChoice)?.what;
-    const choice = `${subject}: ${fault}. No majority is known to be right, so ${diagnose} lists your choices`;
+    const choice = `${subject}: ${fault}. Only you can tell which data is right; ${diagnose} lists the choices`;
     return { steps: [], advice: [choice, ...advice], needsPerson: true };
   }
   const steps = [...agreement, ...quotaSteps(cluster, found)];

@@ -10,6 +10,7 @@ const hosts = config.requireObject<EtcdHost[]>("hosts").slice(0, config.requireN
 // Run etcd without TLS, like the labs on practice nodes and like the benchmark's shell baseline.
 new EtcdCluster("etcd", {
   tls: false,
+  enableV2: config.getBoolean("enableV2") ?? true,
   members: hosts.map(({ name: memberName, address, hostKey }) => ({
     memberName,
     address,

@@ -20,8 +20,7 @@ describe("the verdict on an etcd pair in a user's program", function () {
     await project().runs(UP);
     await fill();
     assert.match(await project().refusal(PREVIEW), /drift: .*NOSPACE/);
-    await etcd.follow(await project().refusal(UP));
-    await project().runs(UP);
+    await etcd.recover(await project().refusal(UP));
     await on("e1", LARGE_WRITE);
     await etcd.assertHealthy();
   });
@@ -38,6 +37,7 @@ describe("the verdict on an etcd pair in a user's program", function () {
     await etcd.write("e1", "value", "genuine-value");
     await etcd.whileStopped("e1", "sed -i s/genuine-value/damaged-value/g data/member/snap/db");
     await etcd.awaitQuorum("e1");
+    assert.equal((await project().tries("npx dockernet recover --yes")).code, 1);
     const refusal = await project().refusal(UP);
     assert.match(refusal, /data of e2 .* data of e1 .*continueFrom: "e1"/s);
     await etcd.choose(refusal, "e2");
@@ -51,7 +51,7 @@ describe("the verdict on an etcd pair in a user's program", function () {
     await on("e1", curl("e1", "/v3/maintenance/alarm", `--data '${alarm}'`));
     naming('continueFrom: "e1"', "CORRUPT")({ message: await project().refusal(UP) });
     project().edit({ continueFrom: "e1" });
-    await etcd.follow(await project().refusal(UP));
+    await etcd.recover(await project().refusal(UP));
     project().edit({ continueFrom: undefined });
     await project().runs(UP);
     await etcd.assertEverywhere("value", "genuine-value");

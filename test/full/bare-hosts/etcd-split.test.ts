@@ -102,6 +102,23 @@ describe("three etcd members of which one goes astray", function () {
     await etcd.assertEverywhere("value", "genuine-value");
   });
 
+  it("lets recover replace a leader with another value, and a member that has split off", async () => {
+    const isRecovered = async (stray: string) => {
+      const earlier = await etcd.copiesOn(stray);
+      await etcd.recover(await project().refusal(UP));
+      assert.equal((await etcd.copiesOn(stray)).length, earlier.length + 1);
+      await etcd.assertEverywhere("value", "genuine-value");
+      await etcd.assertHealthy();
+    };
+    await etcd.whileStopped("e1", "sed -i s/genuine-value/damaged-value/g data/member/snap/db");
+    await etcd.awaitQuorum("e1");
+    const id = await on("e1", `${etcdctl("e1", "endpoint status")} | cut -d , -f 2`);
+    await ask(await etcd.leader(), `move-leader ${id}`);
+    await isRecovered("e1");
+    await restoreOnE1();
+    await isRecovered("e1");
+  });
+
   const DAMAGES = {
     "has the disk of an earlier time": async (vm: string) => {
       await etcd.whileStopped(vm, "cp -a data /root/earlier");

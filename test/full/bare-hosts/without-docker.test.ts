@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import type { Finding } from "../../../components/internal/util/finding.ts";
-import { backupsFolder } from "../../../lab/operate/repair/members.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
+import { backupsFolder } from "../../../lab/operate/repair/members.ts";
 import { messageOf, naming } from "../../support/assertions.ts";
 import { makeEnvironment, recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";

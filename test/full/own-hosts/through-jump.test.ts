@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { explain } from "../../../lab/commands/explain/explain.ts";
+import { readBackup } from "../../../lab/etcd/readBackup.ts";
 import { runOverSsh } from "../../../lab/hosts/overSsh.ts";
 import { readSshBanner } from "../../../lab/hosts/sshBanner.ts";
-import { readBackup } from "../../../lab/operate/backup/backupFile.ts";
 import { runDoctor } from "../../../lab/operate/doctor/doctor.ts";
 import { inspectPlannedHost } from "../../../lab/operate/doctor/host.ts";
 import { findLeftovers } from "../../../lab/operate/orphans/survey.ts";
@@ -18,6 +18,7 @@ import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
+import { listOf } from "../../support/assertions.ts";
 import {
   type Environment,
   failures,
@@ -219,7 +220,8 @@ describe("an environment on hosts behind a jump host, with one host's key only i
     const file = join(work, "etcd.tar");
     const { code, stderr } = await labCommand(lab, "backup", file);
     assert.equal(code, 0, stderr);
-    assert.ok(readBackup(file).keys.some(({ key }) => key === btoa("dockernet/token")));
+    const keys = await listOf((await readBackup(file)).keys());
+    assert.ok(keys.some(({ key }) => key === btoa("dockernet/token")));
   });
 
   it("reports in `lab doctor` whether the jump host or the target host caused an SSH failure, and why", async () => {

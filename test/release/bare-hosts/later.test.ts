@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
-import { readableKey } from "../../../lab/hosts/etcd/keys.ts";
-import { backupsFolder, readBackup } from "../../../lab/operate/backup/backupFile.ts";
+import { readableKey } from "../../../lab/etcd/keys.ts";
+import { readBackup } from "../../../lab/etcd/readBackup.ts";
+import { backupsFolder } from "../../../lab/operate/repair/members.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { messageOf } from "../../support/assertions.ts";
+import { listOf, messageOf } from "../../support/assertions.ts";
 import { failures, recovers } from "../../support/environment/environment.ts";
 import { labCommand } from "../../support/environment/labCommand.ts";
 import { assertSameData } from "../../support/etcd/sameData.ts";
@@ -100,7 +101,8 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
     const file = join(scratchFolder(), "etcd.tar");
     const backup = await labCommand(lab(), "backup", file);
     assert.equal(backup.code, 0, backup.stderr);
-    assert.ok(readBackup(file).keys.map(readableKey).includes('"kept"'));
+    const keys = await listOf((await readBackup(file)).keys());
+    assert.ok(keys.map(readableKey).includes('"kept"'));
     assert.match(backup.stdout, /may be behind/);
     const told = {
       backup: backup.stdout,

@@ -59,7 +59,7 @@ for (const labName of ["etcd", "overlay"]) {
     it("renews the certificates", async () => {
       const certificate = () => on(lab, 2, "cat /etc/dockernet-etcd-docker-node2/now/cert.pem");
       const former = await certificate();
-      assert.doesNotMatch(await shell(recipe("rotation")), /no effect/);
+      assert.doesNotMatch(await shell(recipe("certificates.rotation")), /no effect/);
       assert.notEqual(await certificate(), former);
       await shell("npx lab verify ENV --only 9.3");
     });

@@ -82,6 +82,11 @@ export function etcdOnVms(vms: readonly string[], etcdOn: Release) {
         new RegExp(`"${flag}": "(\\d+)"`).exec(refusal) ?? assert.fail(refusal);
       project().edit({ flags: { [flag]: value } });
     },
+    /** Runs the `recover` that a refusal suggests. */
+    recover: (refusal: string) =>
+      project().runs(
+        `${/npx dockernet recover --stack \w+/.exec(refusal)?.[0] ?? assert.fail(refusal)} --yes`,
+      ),
     /** Runs the command that a refusal suggests for root on a host. */
     follow(refusal: string, before = "") {
       const [, vm = "", command = ""] =

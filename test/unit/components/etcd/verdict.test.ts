@@ -6,6 +6,7 @@ import { DENIED, type FakeMember, inFakeCluster, metrics, v2Listing } from "./fa
 type Members = Record<string, FakeMember>;
 
 const trio = (c: FakeMember, others: FakeMember = {}): Members => ({ a: others, b: others, c });
+const RECOVER = "npx dockernet recover --stack mine";
 const KEY = { key: "/f/a", value: "1" };
 const FULL = { alarms: "NOSPACE", metrics: metrics(7_400_000, 2 ** 23) };
 
@@ -71,14 +72,14 @@ describe("the verdict on an etcd cluster", () => {
       ["problem etcd-compact"],
       "NOSPACE",
       '"16777216"',
-      "compact --physical 7",
+      RECOVER,
     ],
     [
       "the alarm CORRUPT",
       trio({}, { alarms: "CORRUPT" }),
       ["problem etcd-restore"],
       "CORRUPT",
-      "disarm",
+      RECOVER,
     ],
     [
       "one database near its quota",
@@ -101,12 +102,27 @@ describe("the verdict on an etcd cluster", () => {
   ];
   for (const [what, members, verdict, ...values] of CASES) {
     it(`is ${verdict.join() || "clean"} for ${what}`, () => {
-      const { status, stdout, stderr } = inFakeCluster("quorum.sh", members, "print_verdict");
+      const { status, stdout, stderr } = inFakeCluster("quorum.sh", members, "print_verdict", {
+        RECOVER,
+      });
       assert.equal(status, 0, stderr);
       assert.deepEqual(stdout.match(/^(problem|warning|unknown) \S+/gm) ?? [], verdict, stdout);
       naming(...values)({ message: stdout });
     });
   }
+
+  for (const [members, groups, isMendable] of [
+    [trio({ hash: "5" }), ["a, b", "c"], true],
+    [trio({ cluster: "16" }), ["a, b", "c"], true],
+    [{ a: {}, b: { hash: "5" }, c: "off" }, ["a", "b"], false],
+  ] as const)
+    it(`lists the groups of ${JSON.stringify(members)}, and offers recover only for a majority`, () => {
+      const { stdout } = inFakeCluster("quorum.sh", members, "print_verdict", { RECOVER });
+      assert.deepEqual(
+        [readFacts(stdout).all("group"), stdout.includes(RECOVER)],
+        [groups, isMendable],
+      );
+    });
 
   it("gives a lab the commands of lab recover, and no argument of EtcdCluster", () => {
     const members = trio({ ...FULL, hash: "5" }, FULL);

@@ -16,8 +16,8 @@ import { scratchFolder } from "../../../support/workshop.ts";
 import { fakePrograms } from "../../fakes.ts";
 
 const MEMBER = new URL("../../../../components/etcd/scripts/member.sh", import.meta.url);
-const BACKUP = new URL("../../../../lab/operate/backup/backup.sh", import.meta.url);
-const RESTORE = new URL("../../../../lab/operate/backup/restore.sh", import.meta.url);
+const BACKUP = new URL("../../../../lab/etcd/backup.sh", import.meta.url);
+const RESTORE = new URL("../../../../lab/etcd/restore.sh", import.meta.url);
 
 const PARTIAL_COPY = '/bin/cp "$@"; find "$3" -name 0.wal -delete; exit 1';
 const JOIN_SURVIVOR =
@@ -42,8 +42,8 @@ function member(script: URL, programs: Readonly<Record<string, string>>) {
   for (const folder of ["wal", "snap"])
     mkdirSync(join(state, "data/member", folder), { recursive: true });
   writeFileSync(join(state, "data", LOG), "all writes");
-  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside COPY=${state}/copy.tgz`;
-  const variables = { NAME: "of-a-test", ALONE: "other lost", SOURCE: "package" };
+  const paths = `STATE=${state} DATA=${state}/data ASIDE=${state}/aside NOTE=${state}/note`;
+  const variables = { NAME: "of-a-test", ALONE: "other lost", SOURCE: "package", BACKUP: "id" };
   return {
     state,
     program,
@@ -65,10 +65,11 @@ function member(script: URL, programs: Readonly<Record<string, string>>) {
 describe("the data of an etcd member", () => {
   it("is not moved aside for a restore if pidof cannot tell whether etcd is running", () => {
     const { state, program, run } = member(RESTORE, { pidof: "exit 127" });
-    assert.notEqual(run("halt"), 0);
+    const JOIN = "fetch_data() { exit 0; }; join";
+    assert.notEqual(run(JOIN), 0);
     assert.deepEqual(readdirSync(state), ["data"]);
     program("pidof", "exit 1");
-    assert.equal(run("halt"), 0);
+    assert.equal(run(JOIN), 0);
     assert.deepEqual(readdirSync(state), ["aside"]);
   });
 
@@ -199,9 +200,8 @@ describe("the backup of an etcd member whose log and snapshots are behind links"
 });
 
 describe("the restore of an etcd member", () => {
-  const PACK = `mkdir -p $STATE/new/data/member/wal; printf restored >$STATE/new/data/${LOG}
-    tar -C $STATE/new -czf $COPY data`;
-  const UNPACK = "temporary() { exit 0; }; first";
+  const SWITCH = `new=$(print_prepared_folder)/data; mkdir -p $new/member/wal; printf restored >$new/${LOG}
+    start_member() { exit 0; }; switch`;
 
   for (const kind of ["folder", "link", "mount point"]) {
     it(`restores into the same ${kind}, and puts the old data back there`, () => {
@@ -211,20 +211,23 @@ describe("the restore of an etcd member", () => {
       const inode = () => lstatSync(join(state, "data")).ino;
       const before = inode();
 
-      assert.equal(run(`${PACK}; halt; ${UNPACK}`), 0);
+      assert.equal(run(SWITCH), 0);
       assert.deepEqual([logIn("data"), logIn("aside")], ["restored", "all writes"]);
       if (kind !== "folder") assert.equal(inode(), before);
 
       assert.equal(run("start_member() { :; }; put_back"), 0);
       assert.deepEqual([logIn("data"), inode()], ["all writes", before]);
-      assert.equal(existsSync(join(state, "aside")), false);
+      assert.deepEqual(
+        [readdirSync(state), readdirSync(join(state, "data"))],
+        [["data"], ["member"]],
+      );
     });
   }
 
   it("leaves the data behind a link unchanged if the data cannot be copied aside", () => {
     const { state, run, link, logIn } = member(RESTORE, { pidof: "exit 1", cp: PARTIAL_COPY });
     link("data");
-    assert.equal(run("halt"), 1);
+    assert.equal(run(SWITCH), 1);
     assert.equal(run("start_member() { :; }; put_back"), 0);
     assert.deepEqual([readdirSync(state), logIn("data")], [["data"], "all writes"]);
   });
