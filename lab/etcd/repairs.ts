@@ -108,6 +108,7 @@ async function replaceMinority(
   const current = await readVerdict(cluster);
   if (!sponsor || !isDeepStrictEqual(current.groups, groups))
     throw new LabError(`etcd has changed since the plan; run ${cluster.commands.recover} again`);
+  await refuseUnrecordedMembers(cluster, sponsor);
   const replacement = { stamp: stampOf(new Date()), bytes: await databaseBytesOf(sponsor) };
   const joiners = cluster.members.filter(({ name }) => others.flat().includes(name));
   // A member that joins gets its data from the leader, so the whole minority leaves first.
@@ -118,6 +119,18 @@ async function replaceMinority(
   }
   for (const joiner of joiners) console.log(await joinAnew(joiner, sponsor, replacement));
   await requireAgreement(cluster);
+}
+
+/** With a member that the state has forgotten, the majority of the others may be no quorum. */
+async function refuseUnrecordedMembers(cluster: OperatedCluster, asked: EtcdHost): Promise<void> {
+  const facts = await etcdScript(asked, { script: REPLACE_SCRIPT, verb: "peers" });
+  const recorded = cluster.members.map(({ peer }) => peer);
+  const stranger = facts.all("peer").find((peer) => !recorded.includes(peer));
+  if (stranger === undefined) return;
+  throw new LabError(
+    `etcd has a member at ${stranger} that the stack's state lacks, so no member was replaced; ` +
+      `${cluster.commands.diagnose} lists your choices`,
+  );
 }
 
 async function requireAgreement(cluster: OperatedCluster): Promise<void> {

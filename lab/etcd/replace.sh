@@ -4,7 +4,8 @@
 #
 # Verbs:
 #   halt   stops the member; its data stays in place
-#   expel  runs on a member of the cluster that goes on: removes the member at PEER, if there is any
+#   peers  runs on a member of the cluster that goes on: prints the fact `peer` for each member
+#   expel  runs on that member: removes the member at PEER, if there is any
 #   add    runs on that member too: adds JOINER at PEER, and prints the fact `initial`
 #   join   moves the data aside, prints the fact `aside`, and joins the members INITIAL
 #
@@ -31,6 +32,12 @@ take_turn() {
 halt() {
   take_turn
   stop_member
+}
+
+peers() {
+  local rows
+  rows=$(ctl "$OWN_MEMBER" member list)
+  echo "$rows" | awk -F ', ' '{ print "peer", $4 }'
 }
 
 expel() { change_members remove_peer; }

@@ -112,13 +112,16 @@ async function planRepairs(
     ...pendingSteps(operations, scripts, forgotten.length === 0 ? rewrite : undefined),
     ...lossSteps(lost, forgotten, rewrite),
   ];
-  const ofLostMembers = etcdAdvice(kept.map(inPlain));
-  // The verdict counts a majority among the recorded members, so those must be all members.
-  const hasAllMembers = lost.length === 0 && ofLostMembers.length === 0;
-  const etcd = await planEtcdRepairs(stack, hasAllMembers ? kept.map(inPlain) : []);
+  // After a loss, pulumi up must first give the cluster its members again.
+  const etcd = await planEtcdRepairs(stack, lost.length === 0 ? kept.map(inPlain) : []);
   return {
     steps: [...(steps.length === 0 ? [] : [copyStep(stack)]), ...steps, ...etcd.steps],
-    advice: [...dataAdvice(forgotten), ...swarms.advice, ...ofLostMembers, ...etcd.advice],
+    advice: [
+      ...dataAdvice(forgotten),
+      ...swarms.advice,
+      ...etcdAdvice(kept.map(inPlain)),
+      ...etcd.advice,
+    ],
     cancelsRun: false,
     needsPerson: etcd.needsPerson,
     unwitnessed: lost.filter(({ verdict }) => verdict.kind !== "lost").map(({ host }) => host),

@@ -193,6 +193,7 @@ describe("an etcd member that has not joined", () => {
       TOKEN: "t",
       ADDRESS: "10.0.0.1",
       PEER_PORT: "2380",
+      CLIENT_PORT: "2379",
       FLAGS: "",
       ...variables,
     });

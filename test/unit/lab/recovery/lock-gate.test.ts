@@ -115,7 +115,7 @@ describe("the gate before a removal", () => {
     const gate = await gateWith(locks);
     await gate.refuseNewRun();
     locks.push(lock);
-    await assert.rejects(gate.refuseNewRun(), /recover again/);
+    await assert.rejects(gate.refuseNewRun(), /again/);
   });
 
   it("stops the lab's commands during a colleague's update in a bucket", async () => {

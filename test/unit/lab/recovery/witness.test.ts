@@ -76,6 +76,7 @@ describe("the missing host node1", () => {
       TOKEN,
       ADDRESS: privateAddress(number),
       PEER_PORT: "2380",
+      CLIENT_PORT: "2379",
       FLAGS: "",
     });
   const quorumOf = (...numbers: number[]) => {
