@@ -57,8 +57,7 @@ async function run(file: string | undefined, options: Options): Promise<number> 
   const { verdict, unknown } = await readVerdict(cluster);
   const faults = [...verdict.map(({ what }) => what), ...unknown];
   console.log(`\nEtcdCluster "${cluster.name}" is restored.`);
-  if (networks === "none")
-    console.log(`The engines' networks are lost; ${cluster.commands.diagnose} creates them anew`);
+  if (networks === "none") console.log(lostNetworksAdvice(cluster));
   if (faults.length === 0) return 0;
   console.log(`But ${faults.join(", and ")}. Run: ${cluster.commands.recover}`);
   return 1;
@@ -82,3 +81,8 @@ function originRisks({ backup, cluster }: RestorePlan): string[] {
     ? []
     : [`the backup is of ${environment}, and this cluster is ${cluster.origin}`];
 }
+
+/** An engine remembers the subnet of a lost network, and would refuse to create the network anew. */
+const lostNetworksAdvice = ({ commands }: RecordedCluster): string =>
+  "The backup lacks the engines' networks. On the host of each engine that uses the cluster, run " +
+  `systemctl restart docker, which stops its containers. Then run: ${commands.diagnose}`;

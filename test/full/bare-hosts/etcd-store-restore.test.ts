@@ -41,10 +41,12 @@ describe("the package's restore of an etcd in which engines keep their networks"
     assert.equal(await networkId(), firstId);
   });
 
-  it("names the update that creates a network anew which the backup lacks", async () => {
+  it("names the commands that create a network anew which the backup lacks", async () => {
     await loseAllData();
     const printed = await project().runs("npx dockernet restore early.tar --yes");
     const [update] = /pulumi up --stack \S+/.exec(printed) ?? assert.fail(printed);
+    const [restart] = /systemctl restart docker/.exec(printed) ?? assert.fail(printed);
+    await Promise.all(ETCD_VMS.map((vm) => on(vm, restart)));
     await project().runs(`${update} --yes`);
     await servesAgain();
   });
