@@ -78,7 +78,8 @@ const LOSS_ON_CHANGE: ReadonlyMap<string, string> = new Map([
   ["experimental-enable-v2v3", "hide its v2 keys"],
 ]);
 
-const NEW_CLUSTER = "change tokenPrefix too, which makes a new, empty cluster";
+const NEW_CLUSTER =
+  "change tokenPrefix too, and accept the loss of the keys for a new, empty cluster";
 
 /** The messages name no flag's value, because `flags` may be a secret. */
 export function judgeFlags(

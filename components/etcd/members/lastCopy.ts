@@ -6,6 +6,7 @@ import { type Host, isGone } from "../../host/machines/host.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import type { KeptData } from "../../internal/state/records/data.ts";
+import { prefixOfToken } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import { type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
 import {
@@ -31,6 +32,22 @@ export async function guardLastCopy(
   const remedy = remedyFor(last, continueFrom);
   if (guardsData()) await guardData(component, { former, lost: isLost ? former : [], remedy });
   else if (isLost) await logWarning(`etcd cluster ${name}: all etcd data is lost`, component);
+}
+
+/**
+ * Throws unless a person has accepted the loss of the cluster with this token. The machines stay,
+ * so the acceptance names the token, and covers no later cluster on the same machines.
+ */
+export async function guardReplacedCluster(cluster: Cluster, token: string): Promise<void> {
+  const { component, name, members } = cluster;
+  const last = await recordedRoster(token, members);
+  if (!last?.mayHaveData || !guardsData()) return;
+  const memberNames = last.members.map(({ memberName }) => memberName).join(", ");
+  const lost = dataOf(name, [{ memberName: memberNames, hostId: token }]);
+  const remedy =
+    "A new tokenPrefix makes a new, empty cluster. " +
+    `To keep the keys, set tokenPrefix back to ${prefixOfToken(token)}.`;
+  await guardData(component, { former: dataOf(name, last.members), lost, remedy });
 }
 
 /**

@@ -6,6 +6,7 @@ import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 import { prefixOfToken } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import { firstReleaseEtcdToken } from "../compat/firstReleaseToken.ts";
+import { guardReplacedCluster } from "./lastCopy.ts";
 import { refuseRenamedPrefix } from "./renamedStack.ts";
 
 /**
@@ -14,7 +15,8 @@ import { refuseRenamedPrefix } from "./renamedStack.ts";
  */
 export function createToken(cluster: Cluster): pulumi.Output<string> {
   const { name, options } = cluster;
-  const tokenPrefix = gated(cluster.tokenPrefix, refuseRenamedPrefix(cluster));
+  const accepted = refuseRenamedPrefix(cluster).then(() => guardPrefix(cluster));
+  const tokenPrefix = gated(cluster.tokenPrefix, accepted);
   const formerToken = firstReleaseEtcdToken(name, tokenPrefix);
   const { stdout } = new HostScript(
     `${name}-creation`,
@@ -33,16 +35,25 @@ export function createToken(cluster: Cluster): pulumi.Output<string> {
   return pulumi.output(formerToken).apply((token) => (token ? pulumi.output(token) : stdout));
 }
 
+/** Throws if a new `tokenPrefix` replaces a cluster with data, unless that loss is accepted. */
+async function guardPrefix(cluster: Cluster): Promise<void> {
+  const token = await recordedToken(cluster);
+  if (token && token !== (await keptToken(cluster))) await guardReplacedCluster(cluster, token);
+}
+
+async function recordedToken({ component }: Cluster): Promise<string | undefined> {
+  const step = await lastRunOfChild(await possibleUrns(component), "-creation");
+  return step?.output?.trim();
+}
+
 /**
  * Returns the token in the Pulumi state, without waiting for the token's step. Returns undefined
  * for a new cluster, which a changed `tokenPrefix` also makes.
  */
 export async function keptToken(cluster: Cluster): Promise<string | undefined> {
-  const { component, name, tokenPrefix } = cluster;
-  const urns = await possibleUrns(component);
-  const step = await lastRunOfChild(urns, "-creation");
-  if (!step?.output) return (await firstReleaseEtcdToken(name, tokenPrefix)) || undefined;
-  const token = step.output.trim();
+  const { name, tokenPrefix } = cluster;
+  const token = await recordedToken(cluster);
+  if (!token) return (await firstReleaseEtcdToken(name, tokenPrefix)) || undefined;
   const prefix = await valueIfKnown(tokenPrefix);
   return prefix === undefined || prefix === prefixOfToken(token) ? token : undefined;
 }
