@@ -25,6 +25,7 @@ export { HitCounter, type HitCounterArgs } from "./container/HitCounter.ts";
 export { LinkedContainer, type LinkedContainerArgs } from "./container/LinkedContainer.ts";
 export type { EtcdArchive, EtcdPackage } from "./etcd/args/settings.ts";
 export {
+  type EtcdClientCredentials,
   EtcdCluster,
   type EtcdClusterArgs,
   type EtcdClusterMember,

@@ -4,7 +4,7 @@ import { gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/ga
 import { noteHarmless } from "../internal/pulumi/independent.ts";
 import type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs } from "./args/args.ts";
 import { withAcceptedFlags } from "./args/harmfulFlags.ts";
-import { clientUrl, type MemberIdentity, peerUrl } from "./args/settings.ts";
+import { clientUrl, type MemberIdentity, metricsTarget, peerUrl } from "./args/settings.ts";
 import { type Cluster, validateCluster } from "./args/validate.ts";
 import { issueCertificates } from "./certificates/certificates.ts";
 import { withFreePorts } from "./members/checkPorts.ts";
@@ -15,6 +15,14 @@ import { recordMembers } from "./members/roster.ts";
 import { createToken } from "./members/token.ts";
 
 export type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs };
+
+/** The credentials of one name in `clients`. Both resolve once every member has a quorum. */
+export interface EtcdClientCredentials {
+  /** The client's certificate, in PEM. */
+  readonly certificate: pulumi.Output<string>;
+  /** The private key of the certificate, in PEM; a secret. */
+  readonly privateKey: pulumi.Output<string>;
+}
 
 /**
  * An etcd cluster. Unless `enableV2` is false, the cluster serves the v2 API that Docker's cluster
@@ -53,10 +61,17 @@ export class EtcdCluster extends pulumi.ComponentResource {
    * member has a quorum.
    */
   readonly caCertificate: pulumi.Output<string>;
-  /** The certificate that etcd clients authenticate with, in PEM; empty without TLS. */
+  /** The certificate that Docker's engines and other clients share, in PEM; empty without TLS. */
   readonly clientCertificate: pulumi.Output<string>;
   /** The private key of `clientCertificate`, in PEM; a secret. Empty without TLS. */
   readonly clientKey: pulumi.Output<string>;
+  /** The certificate and the private key of each name in `clients`, by that name. */
+  readonly clientCredentials: Readonly<Record<string, EtcdClientCredentials>>;
+  /**
+   * `ADDRESS:PORT` of each member that has a `metricsPort`, as Prometheus expects its targets.
+   * Resolves once every member has a quorum.
+   */
+  readonly metricsTargets: pulumi.Output<string[]>;
   /**
    * The cluster's token, which is unique even among clusters with the same members. Adding or
    * removing members does not change the token.
@@ -88,11 +103,23 @@ export class EtcdCluster extends pulumi.ComponentResource {
     this.caCertificate = afterQuorum(certificates?.client.caCertificate ?? "");
     this.clientCertificate = afterQuorum(certificates?.client.certificate ?? "");
     this.clientKey = afterQuorum(certificates?.client.key ?? "");
-    const { clientUrls, peerUrls, quorum, caCertificate, clientCertificate, clientKey } = this;
-    const credentials = { caCertificate, clientCertificate, clientKey };
-    this.registerOutputs({ clientUrls, peerUrls, token, quorum, ...credentials });
+    const credentialsOf = (client: string): EtcdClientCredentials => {
+      const { certificate = "", key = "" } = certificates?.clientOf(client) ?? {};
+      return { certificate: afterQuorum(certificate), privateKey: afterQuorum(key) };
+    };
+    this.clientCredentials = Object.fromEntries(
+      cluster.clients.map((client) => [client, credentialsOf(client)]),
+    );
+    this.metricsTargets = afterQuorum(metricsTargetsOf(cluster));
+    const { clientUrls, peerUrls, metricsTargets, quorum } = this;
+    const { caCertificate, clientCertificate, clientKey, clientCredentials } = this;
+    const credentials = { caCertificate, clientCertificate, clientKey, clientCredentials };
+    this.registerOutputs({ clientUrls, peerUrls, metricsTargets, token, quorum, ...credentials });
   }
 }
+
+const metricsTargetsOf = ({ livingIdentities }: Cluster): pulumi.Output<string[]> =>
+  livingIdentities.apply((members) => members.flatMap((member) => metricsTarget(member) ?? []));
 
 const urlsByMember = (
   { identities }: Cluster,

@@ -11,7 +11,7 @@ import { readFacts } from "../internal/shell/facts.ts";
 import { EtcdMemberRecord } from "../internal/state/records/etcd.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import type { EtcdMemberPlace, EtcdSettings } from "./args/args.ts";
-import { type MemberIdentity, memberLine } from "./args/settings.ts";
+import { type ConfiguredMember, type MemberIdentity, memberLine } from "./args/settings.ts";
 import type { IssuedCertificate } from "./certificates/certificates.ts";
 import type { Roster } from "./members/rosterRules.ts";
 
@@ -24,7 +24,7 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
   readonly installation: Readonly<Record<string, pulumi.Input<string>>>;
   /** A plain value, because a new name replaces the member, and `member` waits for all hosts. */
   readonly memberName: string;
-  readonly member: pulumi.Output<Required<MemberIdentity>>;
+  readonly member: pulumi.Output<ConfiguredMember>;
   /**
    * The cluster's token (etcd's `--initial-cluster-token`). Changing the token replaces the member.
    */
@@ -105,6 +105,7 @@ export class EtcdMember extends pulumi.ComponentResource {
         variables: {
           ...record,
           CLIENT_PORT: member.clientPort.apply(String),
+          METRICS_PORT: member.apply(({ metricsPort }) => String(metricsPort ?? "")),
           MEMBERS: args.initialCluster,
           PEERS: pulumi
             .all([member, args.peers])

@@ -26,6 +26,11 @@ export interface LabOutputs extends Directions {
    * @default - the lab has no etcd cluster
    */
   readonly quorum?: pulumi.Input<string>;
+  /**
+   * The CA, the certificate and the private key of each of etcd's named clients; a secret.
+   * @default - the lab has no such clients
+   */
+  readonly etcdClients?: pulumi.Output<object>;
 }
 
 /**

@@ -85,6 +85,7 @@ export interface Outputs extends Directions {
   readonly checks: Check[];
   readonly topology: Topology;
   readonly quorum?: pulumi.Input<string>;
+  readonly etcdClients?: pulumi.Output<object>;
 }
 
 /** Builds the configured labs and merges their outputs. */
@@ -99,8 +100,10 @@ export function buildLabs(builds: Builds, config: Config): Outputs {
     : [];
   const notes = built.flatMap((each) => each.notes ?? []);
   const quorum = built.map((each) => each.quorum).find((each) => each !== undefined);
+  const etcdClients = built.find((each) => each.etcdClients)?.etcdClients;
   return {
     ...(quorum !== undefined && { quorum }),
+    ...(etcdClients && { etcdClients }),
     urls: Object.assign({}, ...built.map(({ urls }) => urls)),
     ...(notes.length > 0 && { notes }),
     hosts: accessToAll(hosts.filter(isAlive)),

@@ -22,9 +22,10 @@ const LONG_OUTPUTS = ["checks", "topology"];
  * Returns the outputs for the setting `shortOutputs`. The notes are logged instead (summary.ts),
  * because Pulumi truncates a long output, which would cut off the command in a note.
  */
-const shortened = ({ urls, quorum }: Outputs): ShownOutputs => ({
+const shortened = ({ urls, quorum, etcdClients }: Outputs): ShownOutputs => ({
   urls,
   ...(quorum !== undefined && { quorum }),
+  ...(etcdClients && { etcdClients }),
 });
 
 /**

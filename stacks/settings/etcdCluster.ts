@@ -1,3 +1,4 @@
+import { clientsProblem } from "../../components/etcd/index.ts";
 import type { LabName, LabSettings } from "../labs/index.ts";
 import type { Labs } from "./placement.ts";
 import type { Config } from "./resolved.ts";
@@ -21,4 +22,10 @@ export function clusterSettings({ labs, settings }: Labs): LabSettings["etcd"] |
 export function hasEtcdTls(config: Labs & Pick<Config, "hosts">): boolean {
   const cluster = clusterSettings(config);
   return cluster !== undefined && (cluster.tls ?? config.hosts.length > 0);
+}
+
+/** Returns an error message (`SETTING: message`) if the cluster cannot have its `clients`. */
+export function etcdClientsProblems(config: Labs & Pick<Config, "hosts">): string[] {
+  const problem = clientsProblem(clusterSettings(config)?.clients ?? [], hasEtcdTls(config));
+  return problem ? [`${etcdLabOf(config.labs)}.clients: ${problem}`] : [];
 }

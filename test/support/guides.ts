@@ -11,8 +11,9 @@ function blocksIn(text: string, language: string): string[] {
   return [...text.matchAll(fenced)].map(([, block = ""]) => block);
 }
 
-/** Returns the `sh` blocks of a page in docs/guides. */
-export const blocksOfGuide = (name: string): string[] => blocksIn(textOfGuide(name), "sh");
+/** Returns the code blocks of a page in docs/guides. */
+export const blocksOfGuide = (name: string, language = "sh"): string[] =>
+  blocksIn(textOfGuide(name), language);
 
 /** A section of "Operating your application". */
 export interface Recipe {

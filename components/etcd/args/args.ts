@@ -70,6 +70,11 @@ export interface EtcdClusterMember extends EtcdMemberPlace {
   readonly memberName: string;
   /** The host that runs the member. The setup scripts need root on this host. */
   readonly host: Host;
+  /**
+   * TCP port of this member's metrics, for members that share an address.
+   * @default - the cluster's `metricsPort`
+   */
+  readonly metricsPort?: pulumi.Input<number>;
 }
 
 export interface EtcdClusterArgs extends EtcdSettings {
@@ -83,8 +88,8 @@ export interface EtcdClusterArgs extends EtcdSettings {
   readonly members: readonly EtcdClusterMember[];
   /**
    * Prefix of the cluster's token; a random suffix is appended when the cluster is created.
-   * Changing the prefix replaces the cluster with a new, empty cluster. Set `protect: true` on this
-   * resource to make the preview refuse that replacement.
+   * Changing the prefix replaces the cluster with a new, empty cluster, so the preview and `up` fail
+   * until the setting `dockernet:discardData` accepts the loss of the keys.
    * @default "etcd-cluster"
    */
   readonly tokenPrefix?: pulumi.Input<string>;
@@ -125,6 +130,32 @@ export interface EtcdClusterArgs extends EtcdSettings {
    * @default 365
    */
   readonly certificateDays?: pulumi.Input<number>;
+  /**
+   * How long etcd keeps the old revisions of v3 keys: a whole number of seconds, minutes or hours,
+   * such as `30m` or `72h`, or `off` to keep them all. A change restarts the members one at a time.
+   * Refused together with `auto-compaction-…` in `flags`.
+   * @default - `1h`, or `off` for a cluster that dockernet 1.5.0 or older has created. If the
+   * cluster has ever been set to keep more, the longest such time; `auto-compaction-…` in `flags`
+   * counts as `off`
+   */
+  readonly compaction?: pulumi.Input<string>;
+  /**
+   * TCP port at which each member serves `/metrics` and `/health` on its own address, over plain
+   * HTTP and without a client certificate. A change restarts the members one at a time. Refused
+   * together with `listen-metrics-urls` in `flags`.
+   * @default - none: only the client port serves the metrics
+   */
+  readonly metricsPort?: pulumi.Input<number>;
+  /**
+   * Names of the clients that each get a certificate in `clientCredentials`: lowercase letters,
+   * digits and hyphens. The name is the certificate's common name, which etcd takes for the user
+   * once you turn its authentication on; until then a client may use every v3 key. Needs `tls`.
+   * The v2 API ignores the roles of v3, so the first client closes that API to all certificates but
+   * the members' and `clientCertificate`. A change restarts no member. A removed client's
+   * certificate stays valid until it expires, or until `rotation` has changed twice.
+   * @default - none
+   */
+  readonly clients?: readonly string[];
 }
 
 export interface EtcdOfHostsArgs

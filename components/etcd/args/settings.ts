@@ -36,6 +36,11 @@ export interface MemberIdentity {
   readonly tls?: boolean;
 }
 
+/** A member as the arguments describe it, with the defaults filled in. */
+export interface ConfiguredMember extends Required<MemberIdentity> {
+  readonly metricsPort: number | undefined;
+}
+
 /**
  * The largest cluster size that etcd's FAQ recommends. In a larger cluster, each write waits for
  * more replies.
@@ -50,6 +55,13 @@ export const peerUrl = (member: MemberIdentity): string =>
 /** Returns the member's client URL on 127.0.0.1, for clients on the member's own host. */
 export const loopbackClientUrl = (member: MemberIdentity): string =>
   clientUrl({ ...member, address: "127.0.0.1" });
+
+/** Returns `ADDRESS:PORT` of the member's metrics, or undefined without a `metricsPort`. */
+export const metricsTarget = ({
+  address,
+  metricsPort,
+}: Pick<ConfiguredMember, "address" | "metricsPort">): string | undefined =>
+  metricsPort === undefined ? undefined : `${address}:${metricsPort}`;
 
 /** Returns the value of etcd's `--initial-cluster`, with the members in the given order. */
 export const initialCluster = (members: readonly MemberIdentity[]): string =>
@@ -92,24 +104,27 @@ export const etcdClusterSizeProblem = (size: number): string | undefined =>
     ? `expected 1 to ${MAX_MEMBERS} etcd members, got ${size}`
     : undefined;
 
-export function membersProblem(members: readonly MemberIdentity[]): string | undefined {
+export function membersProblem(members: readonly ConfiguredMember[]): string | undefined {
   const problem = etcdClusterSizeProblem(members.length);
   if (problem) return problem;
   const names = members.map(({ memberName }) => memberName);
-  const sockets = members.flatMap((member) => [clientUrl(member), peerUrl(member)]);
-  const twice = firstDuplicate(names) ?? firstDuplicate(sockets);
+  const sockets = members.flatMap((member) =>
+    portsOf(member).map((port) => `${member.address}:${port}`),
+  );
+  const name = firstDuplicate(names);
+  const socket = firstDuplicate(sockets);
   return (
     members.map(memberProblem).find(Boolean) ??
-    (twice && `two etcd members cannot both be ${twice}`)
+    (name && `two etcd members cannot both be ${name}`) ??
+    (socket && `etcd cannot listen twice on ${socket}; choose another port`)
   );
 }
 
-function memberProblem({
-  memberName,
-  address,
-  clientPort = PORTS.etcdClient,
-  peerPort = PORTS.etcdPeer,
-}: MemberIdentity): string | undefined {
+const portsOf = ({ clientPort, peerPort, metricsPort }: ConfiguredMember): number[] =>
+  [clientPort, peerPort, metricsPort].filter((port) => port !== undefined);
+
+function memberProblem(member: ConfiguredMember): string | undefined {
+  const { memberName, address } = member;
   if (!/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/.test(memberName)) {
     return (
       "expected an etcd member name of 1 to 63 letters, digits and hyphens, " +
@@ -118,7 +133,7 @@ function memberProblem({
   }
   if (!isAddress(address))
     return `etcd member ${memberName}: expected an IPv4 address, got ${JSON.stringify(address)}`;
-  const port = [clientPort, peerPort].find((each) => !isPort(each));
+  const port = portsOf(member).find((each) => !isPort(each));
   return port === undefined
     ? undefined
     : `etcd member ${memberName}: expected a port of 1 to 65535, got ${port}`;

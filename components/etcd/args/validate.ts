@@ -3,15 +3,17 @@ import { refuseDeadEtcdLeavers } from "../../host/access/leavers.ts";
 import { clusterAddressOf, isGone } from "../../host/machines/host.ts";
 import { checked } from "../../internal/pulumi/checked.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
-import { refusal } from "../../internal/pulumi/sdk.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { urlVariable } from "../../internal/pulumi/urlVariable.ts";
 import { wholeNumberProblem } from "../../internal/util/numbers.ts";
 import { PORTS } from "../../internal/util/ports.ts";
 import type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs } from "./args.ts";
+import { clientsProblem } from "./clients.ts";
+import { compactionFlagIn, compactionProblem } from "./compaction.ts";
 import { flagsProblem } from "./flags.ts";
 import {
+  type ConfiguredMember,
   etcdClusterSizeProblem,
-  type MemberIdentity,
   membersProblem,
   sourceProblem,
   sourceVariables,
@@ -22,7 +24,7 @@ export interface Cluster
   extends Required<
     Pick<
       EtcdClusterArgs,
-      "members" | "tls" | "continueFrom" | "quorumTimeoutSec" | "supervisor" | "owner"
+      "members" | "clients" | "tls" | "continueFrom" | "quorumTimeoutSec" | "supervisor" | "owner"
     >
   > {
   readonly component: pulumi.Resource;
@@ -30,13 +32,16 @@ export interface Cluster
   /** The options for the component's children. */
   readonly options: pulumi.ResourceOptions;
   /** The name, address and ports of each entry of `members`. */
-  readonly identities: pulumi.Output<Required<MemberIdentity>[]>;
+  readonly identities: pulumi.Output<ConfiguredMember[]>;
   /** `identities` without the hosts that are gone for good, unless all hosts are gone. */
-  readonly livingIdentities: pulumi.Output<Required<MemberIdentity>[]>;
+  readonly livingIdentities: pulumi.Output<ConfiguredMember[]>;
   readonly firstLivingMember: EtcdClusterMember;
   readonly tokenPrefix: pulumi.Output<string>;
   readonly validity: pulumi.Output<{ rotation: string; days: number }>;
   readonly flags: pulumi.Output<Record<string, string>>;
+  /** The argument as given, because its default depends on the state (members/history.ts). */
+  readonly compaction: pulumi.Output<string | undefined>;
+  readonly enableV2: boolean;
   /** The variables that tell install.sh which etcd to install. */
   readonly installation: Readonly<Record<string, pulumi.Input<string>>>;
 }
@@ -49,7 +54,7 @@ export function validateCluster(
   options: pulumi.ResourceOptions,
 ): Cluster {
   const members = membersOf(component, args);
-  const { source, enableV2, tls = true, continueFrom = "" } = args;
+  const { source, enableV2 = true, tls = true, continueFrom = "", clients = [] } = args;
   const { rotation = "", certificateDays: days = 365 } = args;
   // The archive's URL is the only part of `source` that may be a Pulumi output. Split the URL
   // off, so that the rest can be validated synchronously.
@@ -62,16 +67,23 @@ export function validateCluster(
     etcdClusterSizeProblem(members.length) ??
     sourceProblem(release, enableV2) ??
     wholeNumberProblem("quorumTimeoutSec", args.quorumTimeoutSec) ??
+    clientsProblem(clients, tls) ??
     survivorProblem(continueFrom, members);
   if (problem || !firstLivingMember)
     throw refusal(problem ?? "expected at least one member", component);
 
-  const places = members.map((member) => placeOf(member, tls));
+  const places = members.map((member) => placeOf(member, tls, args.metricsPort));
   const accepted = refuseDeadEtcdLeavers(
     name,
     members.map(({ memberName }) => memberName),
   );
   const identities = gated(checked(component, places, membersProblem), accepted);
+  const compaction = checked(component, args.compaction, (given) =>
+    given === undefined ? undefined : compactionProblem(given),
+  );
+  const flags = checked(component, args.flags ?? {}, flagsProblem);
+  const metricsPorts = places.map(({ metricsPort }) => metricsPort);
+  const rivals = { flags: args.flags ?? {}, compaction: args.compaction, metricsPorts };
   return {
     component,
     name,
@@ -86,7 +98,10 @@ export function validateCluster(
     supervisor: args.supervisor ?? "systemd",
     owner: args.owner ?? "",
     validity: checked(component, { rotation, days }, certificatesProblem),
-    flags: checked(component, args.flags ?? {}, flagsProblem),
+    flags: gated(flags, valueIfKnown(checked(component, rivals, rivalFlagProblem))),
+    compaction,
+    clients,
+    enableV2,
     tokenPrefix: checked(component, args.tokenPrefix ?? "etcd-cluster", prefixProblem),
     installation: { ...sourceVariables(release, enableV2), ...urlVariable(component, "etcd", url) },
   };
@@ -125,15 +140,36 @@ const placeOf = (
     address,
     clientPort = PORTS.etcdClient,
     peerPort = PORTS.etcdPeer,
+    metricsPort,
   }: EtcdClusterMember,
   tls: boolean,
+  commonMetricsPort: pulumi.Input<number> | undefined,
 ) => ({
   memberName,
   address,
   clientPort,
   peerPort,
+  metricsPort: metricsPort ?? commonMetricsPort,
   tls,
 });
+
+interface Rivals {
+  readonly flags: Readonly<Record<string, string>>;
+  readonly compaction: string | undefined;
+  readonly metricsPorts: readonly (number | undefined)[];
+}
+
+/** Returns an error message if a flag and an argument set the same thing. */
+function rivalFlagProblem({ flags, compaction, metricsPorts }: Rivals): string | undefined {
+  const conflict = (argument: string, flag: string): string =>
+    `the argument ${argument} conflicts with the etcd flag ${flag}. Remove the flag or the argument`;
+  const compactionFlag = compactionFlagIn(flags);
+  if (compaction !== undefined && compactionFlag) return conflict("compaction", compactionFlag);
+  const hasMetricsPort = metricsPorts.some((port) => port !== undefined);
+  return hasMetricsPort && "listen-metrics-urls" in flags
+    ? conflict("metricsPort", "listen-metrics-urls")
+    : undefined;
+}
 
 const prefixProblem = (prefix: string) =>
   /^[\w-]{1,64}$/.test(prefix)

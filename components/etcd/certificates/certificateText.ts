@@ -12,6 +12,8 @@ export interface EtcdCertificates {
   readonly client: KeyPair;
   /** Each member's certificate and key, by member name. */
   readonly members: Readonly<Record<string, KeyPair>>;
+  /** The certificate and key of each name in the argument `clients`. */
+  readonly named: ReadonlyMap<string, KeyPair>;
 }
 
 const pem = (base64 = ""): string => Buffer.from(base64, "base64").toString("utf8").trim();
@@ -32,6 +34,7 @@ export function readCertificates(printed: string): EtcdCertificates {
     members: Object.fromEntries(
       linesOf("member").map(([, name = "", , ...words]) => [name, pair(...words)]),
     ),
+    named: new Map(linesOf("named").map(([, name = "", ...words]) => [name, pair(...words)])),
   };
 }
 
@@ -49,8 +52,9 @@ export function serialsNotValidYet(
   const known = offsetsSec.filter((offset) => offset !== undefined);
   if (known.length < offsetsSec.length) return [];
   const latestMs = (nowSec + Math.max(0, ...known)) * 1_000;
-  const { ca, client, members } = readCertificates(printed);
-  const leaves = [client, ...Object.values(members)].map(({ certificate }) => certificate);
+  const { ca, client, members, named } = readCertificates(printed);
+  const pairs = [client, ...Object.values(members), ...named.values()];
+  const leaves = pairs.map(({ certificate }) => certificate);
   const all = certificatesIn([ca, ...leaves].join("\n")) ?? [];
   return all
     .filter(({ validFrom }) => Date.parse(validFrom) > latestMs)

@@ -7,7 +7,8 @@
 #   former CERTIFICATE                   the CA from before the last rotation
 #   ca CERTIFICATE KEY                   the CA that signed the current certificates
 #   next CERTIFICATE KEY                 the CA that takes over at the next rotation
-#   client CERTIFICATE KEY               the certificate for etcd's clients
+#   client CERTIFICATE KEY               the certificate that etcd's clients share
+#   named NAME CERTIFICATE KEY           the certificate of one name in CLIENTS
 #   member NAME ADDRESS CERTIFICATE KEY  the certificate of one member
 #
 # etcd members and Docker engines trust the former, the current and the next CA. So a CA rotation
@@ -16,6 +17,7 @@
 #
 # Variables:
 #   MEMBERS                one "NAME ADDRESS" line per member
+#   CLIENTS                the names of the clients, separated by spaces; may be empty
 #   ROTATION               a label; changing the label renews all certificates. May be empty
 #   KEEPS_CA               "yes" if a new ROTATION must not change the CA, because a member does not
 #                          trust the next CA yet (rotation.ts); may be empty
@@ -62,6 +64,7 @@ print_certificates() {
   echo "next $next_ca"
   save_signing_authority "$current_ca" || exit
   print_client_line "$reusable_lines"
+  print_named_lines "$reusable_lines"
   print_member_lines "$reusable_lines"
 }
 
@@ -80,6 +83,7 @@ is_reusable_line() {
   local certificate description serial
   case $1 in
   "member "*) certificate=${1#member * * } ;;
+  "named "*) certificate=${1#named * } ;;
   "former "* | "ca "* | "next "* | "client "*) certificate=${1#* } ;;
   *) return 0 ;;
   esac
@@ -128,8 +132,18 @@ is_rotation_due() {
 print_client_line() {
   local pair
   pair=$(print_entry "$1" client)
-  [ -n "$pair" ] || pair=$(issue_leaf client etcd-client) || exit
+  [ -n "$pair" ] || pair=$(issue_leaf client "$CLIENT_CN") || exit
   echo "client $pair"
+}
+
+# print_named_lines REUSABLE_LINES
+print_named_lines() {
+  local name pair
+  for name in ${CLIENTS-}; do
+    pair=$(print_entry "$1" "named $name")
+    [ -n "$pair" ] || pair=$(issue_leaf client "$name") || exit
+    echo "named $name $pair"
+  done
 }
 
 # print_member_lines REUSABLE_LINES

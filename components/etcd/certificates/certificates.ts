@@ -4,7 +4,7 @@ import { HostScript } from "../../host/HostScript.ts";
 import { isLab, upCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { reportDrift } from "../../internal/pulumi/probing.ts";
-import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { EtcdCertificatesRecord } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
@@ -24,6 +24,7 @@ export interface IssuedCertificate {
 export interface Certificates {
   readonly client: IssuedCertificate;
   readonly memberOf: (memberName: pulumi.Input<string>) => IssuedCertificate;
+  readonly clientOf: (name: string) => IssuedCertificate;
 }
 
 /**
@@ -42,6 +43,7 @@ export function issueCertificates(
     MEMBERS: identities.apply((all) =>
       all.map(({ memberName, address }) => `${memberName} ${address}`).join("\n"),
     ),
+    CLIENTS: cluster.clients.toSorted().join(" "),
     ...EtcdCertificatesRecord.write(identity),
     DAYS: validity.days.apply(String),
   };
@@ -59,12 +61,13 @@ export function issueCertificates(
         }),
       },
       identity: EtcdCertificatesRecord.variables("token"),
+      // CLIENTS is left out, so that the preview of a new client knows all other certificates.
       determinedBy: [
         "MEMBERS",
         "DAYS",
         ...EtcdCertificatesRecord.variables("rotation", "discarded"),
       ],
-      expected: "(settings|former|ca|next|client|member)( [A-Za-z0-9+/=._-]+)+",
+      expected: "(settings|former|ca|next|client|named|member)( [A-Za-z0-9+/=._-]+)+",
       secretOutput: true,
       previousOutput: true,
     },
@@ -81,8 +84,13 @@ export function issueCertificates(
     client: issued(all.apply(({ client }) => client)),
     memberOf: (memberName) =>
       issued(pulumi.all([all, memberName]).apply(([{ members: own }, each]) => own[each])),
+    clientOf: (clientName) =>
+      issued(all.apply(({ named }) => named.get(clientName) ?? notIssuedYet())),
   };
 }
+
+const notIssuedYet = (): KeyPair | undefined =>
+  pulumi.runtime.isDryRun() ? (unknown as KeyPair) : undefined;
 
 /** The variables of certificates.sh whose change renews every certificate. */
 const RENEWING = ["DAYS", ...EtcdCertificatesRecord.variables("token", "rotation")];
@@ -100,7 +108,7 @@ async function warnOfExpiry(
   if (!last) return;
   const keepsCertificates = await variablesUnchanged(last, RENEWING, settings);
   if (!keepsCertificates) return;
-  // A member's certificate is issued with the client's certificate or later, so never expires first.
+  // Every other certificate is issued with the shared client's or later, so never expires first.
   const { client } = readCertificates(last.output ?? "");
   const rotate = isLab()
     ? "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay"

@@ -45,6 +45,7 @@ async function conflictOf(
     ADDRESS: identity.address,
     CLIENT_PORT: String(identity.clientPort),
     PEER_PORT: String(identity.peerPort),
+    METRICS_PORT: String(identity.metricsPort ?? ""),
   };
   const last = await lastRunOf(`${name}-${memberName}`, host);
   if (last && (await variablesUnchanged(last, Object.keys(sockets), sockets))) return undefined;

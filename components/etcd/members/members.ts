@@ -1,7 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterMember } from "../args/args.ts";
+import { compactionFlags } from "../args/compaction.ts";
 import { slownessOf, timingFlags } from "../args/flags.ts";
-import { initialCluster, type MemberIdentity } from "../args/settings.ts";
+import { type ConfiguredMember, initialCluster } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import type { Certificates } from "../certificates/certificates.ts";
 import { EtcdMember } from "../EtcdMember.ts";
@@ -13,7 +14,7 @@ export function startMembers(
   cluster: Cluster,
   token: pulumi.Output<string>,
   certificates: Certificates | undefined,
-  { roster, rosterDigest, chosen }: Membership,
+  { roster, rosterDigest, chosen, compaction }: Membership,
 ): EtcdMember[] {
   const { name, identities, installation, supervisor, owner, options } = cluster;
   const sharedArgs = {
@@ -21,7 +22,9 @@ export function startMembers(
     supervisor,
     owner,
     token,
-    flags: flagsOf(cluster),
+    flags: pulumi
+      .all([compaction, flagsOf(cluster)])
+      .apply(([retention, others]) => ({ ...compactionFlags(retention), ...others })),
     initialCluster: cluster.livingIdentities.apply(initialCluster),
     peers: pulumi
       .all([identities, roster])
@@ -35,7 +38,7 @@ export function startMembers(
   const declare = (declared: EtcdClusterMember, chosenFirst?: EtcdMember): EtcdMember => {
     const { memberName, host } = declared;
     const index = cluster.members.indexOf(declared);
-    const member = identities.apply((all) => all[index] as Required<MemberIdentity>);
+    const member = identities.apply((all) => all[index] as ConfiguredMember);
     const issued = certificates?.memberOf(memberName);
     const startsAfter = chosenFirst && chosen.apply((each) => (each ? [chosenFirst] : []));
     return new EtcdMember(

@@ -45,6 +45,7 @@ export function waitForQuorum(
         LAB_RECOVER: labRecoverCommand(),
         CHOSEN: chosen,
         SLOWNESS: slownessVariable(cluster),
+        LOCKS_V2: cluster.enableV2 && cluster.clients.length > 0 ? "yes" : "no",
         TIMEOUT: String(quorumTimeoutSec),
         ...rerunTriggers,
       },

@@ -5,6 +5,7 @@ import {
   EtcdQuorumRecord,
   EtcdRosterRecord,
 } from "../../internal/state/records/etcd.ts";
+import type { StoredResource } from "../../internal/state/resource.ts";
 import type { EtcdClusterMember } from "../args/args.ts";
 import { asHostId, type LastRoster, type RosterMember, readRoster } from "./rosterRules.ts";
 
@@ -25,6 +26,12 @@ export async function hasHadQuorum(rosterDigest: string): Promise<boolean> {
   return quorums.some((quorum) => quorum.rosterDigest === rosterDigest);
 }
 
+export const rosterStepOf = (
+  state: readonly StoredResource[],
+  token: string,
+): EtcdRosterRecord | undefined =>
+  EtcdRosterRecord.readAll(state).find(({ text }) => text.includes(`\ntoken ${token}\n`));
+
 /**
  * Reads the etcd cluster's roster (its recorded membership) from the Pulumi state. The roster is
  * looked up by the cluster's token, which stays the same when the resource is renamed or moved.
@@ -34,9 +41,7 @@ export async function recordedRoster(
   declared: readonly EtcdClusterMember[],
 ): Promise<RecordedRoster | undefined> {
   const state = await recordedState();
-  const found = EtcdRosterRecord.readAll(state).find(({ text }) =>
-    text.includes(`\ntoken ${token}\n`),
-  );
+  const found = rosterStepOf(state, token);
   if (!found) return undefined;
   const { text, isUnproven } = found;
   const roster = readRoster(text);

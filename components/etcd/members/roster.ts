@@ -8,6 +8,7 @@ import { logWarning } from "../../internal/pulumi/log.ts";
 import { refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { EtcdRosterRecord } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
+import { planHistory } from "./history.ts";
 import { guardLastCopy } from "./lastCopy.ts";
 import { digestOfRoster, type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
 import {
@@ -29,6 +30,7 @@ export interface Membership {
   readonly rosterDigest: pulumi.Output<string>;
   /** The name of the member whose data goes on by the user's choice, or empty. */
   readonly chosen: pulumi.Output<string>;
+  readonly compaction: pulumi.Output<string>;
 }
 
 /**
@@ -49,7 +51,8 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
   );
   const expected =
     "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}";
-  const variables = EtcdRosterRecord.write({ text });
+  const history = planHistory(cluster, token);
+  const variables = EtcdRosterRecord.write({ text, defaultCompaction: history.byDefault });
   const { stdout } = new HostScript(
     `${name}-roster`,
     { script: RECORD, variables, expected },
@@ -61,6 +64,7 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
     roster,
     rosterDigest: recorded.apply(digestOfRoster),
     chosen: roster.apply(chosenMember),
+    compaction: history.compaction,
   };
 }
 

@@ -26,6 +26,7 @@
 #   NAME                    name of the member
 #   ADDRESS                 IPv4 address of the member
 #   PEER_PORT, CLIENT_PORT  TCP ports of the member
+#   METRICS_PORT            TCP port of the member's metrics; may be empty
 #   TOKEN                   the cluster's token; for look, empty if the cluster does not exist yet
 #   SUPERVISOR              systemd or nohup
 #   V2                      yes if the member serves the v2 API, otherwise no
@@ -100,6 +101,7 @@ holds() {
   "holds_$SUPERVISOR" # holds_systemd or holds_nohup: etcd runs, and its unit is unchanged.
   holds_packaged_unit # The distribution's own etcd.service cannot start.
   holds_quorum        # The member has a leader.
+  holds_token_key     # No client has deleted or overwritten the cluster's token.
 }
 
 # Deletes the member and its data, and needs only the variable NAME. If the other variables are set
@@ -190,6 +192,7 @@ start_member() {
   read_chosen_url # Sets chosen_url if the user has chosen the member whose data goes on.
   if has_data; then
     resume_member # Restarts etcd only if it is stopped or its configuration has changed.
+    restore_token_key
     return
   fi
   limit_sec=$(print_answer_sec)
@@ -210,6 +213,7 @@ print_etcd_arguments() {
     "--listen-peer-urls $own_peer_url" \
     "--listen-client-urls $own_client_url,$(print_scheme)://127.0.0.1:$CLIENT_PORT" \
     "--advertise-client-urls $own_client_url" \
+    ${METRICS_PORT:+"--listen-metrics-urls http://$ADDRESS:$METRICS_PORT"} \
     "$bootstrap_flags" \
     "--data-dir $STATE/data${v2_flag:+ $v2_flag}${tls_flags:+ $tls_flags}${FLAGS:+ $FLAGS}"
 }

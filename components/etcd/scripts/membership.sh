@@ -79,6 +79,26 @@ holds_quorum() {
   done
 }
 
+# Succeeds if this member's cluster answers, and TOKEN_KEY does not hold the token. The file `token`
+# beside the member's data has proved whose cluster that is (check_claim).
+is_token_key_wrong() {
+  local stored_token
+  is_listening "$own_client_url" || return 1
+  stored_token=$(print_key "$own_client_url" "$TOKEN_KEY") || return 1
+  [ "$stored_token" != "${TOKEN:?}" ]
+}
+
+holds_token_key() {
+  if is_token_key_wrong; then drifted "the key $TOKEN_KEY does not hold the cluster's token"; fi
+}
+
+# A member that joins in the same update waits for this key. If the write fails, as during an alarm,
+# quorum.sh repeats the write.
+restore_token_key() {
+  is_token_key_wrong || return 0
+  run_etcdctl "$own_client_url" 3 put "$TOKEN_KEY" "$TOKEN" >/dev/null || :
+}
+
 # Succeeds if the member reports a leader. Unlike etcd's health check, this distinguishes a lost
 # quorum from a slow response. A unit that is still activating counts as having no leader, because
 # etcd serves no clients before its first quorum.

@@ -87,6 +87,7 @@ check_neighbor() {
 # Prints each ADDRESS:PORT on which this member is to listen.
 list_wanted_sockets() {
   printf '%s\n' "${ADDRESS:?}:${CLIENT_PORT:?}" "127.0.0.1:$CLIENT_PORT" "$ADDRESS:${PEER_PORT:?}"
+  [ -z "${METRICS_PORT-}" ] || echo "$ADDRESS:$METRICS_PORT"
 }
 
 # list_configured_sockets FOLDER: prints each ADDRESS:PORT on which the member in FOLDER listens
@@ -97,7 +98,7 @@ list_configured_sockets() {
   [ -n "$command_line" ] || command_line=$(print_file_if_present "$1/arguments") || return
   echo "$command_line" | awk '{
     for (word = 1; word < NF; word++) {
-      if ($word !~ /^--listen-(peer|client)-urls$/) continue
+      if ($word !~ /^--listen-(peer|client|metrics)-urls$/) continue
       urls = $(word + 1)
       gsub(/https?:\/\//, "", urls)
       gsub(/,/, "\n", urls)

@@ -5,6 +5,7 @@
 # Variables:
 #   ADDRESS                 IPv4 address of the member
 #   CLIENT_PORT, PEER_PORT  TCP ports of the member
+#   METRICS_PORT            TCP port of the member's metrics; may be empty
 . ./ownership.sh
 . ./process.sh
 
@@ -27,7 +28,7 @@ holds_ports() {
   [ -z "$conflict" ] || drifted "$conflict"
 }
 
-# Prints which of the member's ports is taken, and by which process, or nothing if both ports are
+# Prints which of the member's ports is taken, and by which process, or nothing if all ports are
 # free.
 print_port_conflict() {
   local socket listener

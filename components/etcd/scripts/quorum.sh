@@ -12,6 +12,7 @@
 #   PEERS                       one "NAME CLIENT_URL PEER_URL" line for each configured member
 #   TOKEN                       the cluster's token
 #   TIMEOUT                     timeout of each wait, in seconds
+#   LOCKS_V2                    yes if named clients must be kept out of the v2 API, otherwise no
 #   SUPERVISOR                  systemd or nohup
 #   STARTED, REPAIRS, MACHINES  not read; these values change whenever a member's script runs, which
 #                               makes Pulumi run this script again
@@ -23,6 +24,7 @@
 . ../../host/library/prelude.sh
 . ./health.sh
 . ./cause.sh
+. ./v2Lock.sh
 
 SUBJECT=etcd
 
@@ -37,6 +39,7 @@ up() {
   check_verdict # One cluster, the same data on every member, and no alarm.
   store_token_or_await_version
   remove_unconfigured_members
+  if [ "${LOCKS_V2-}" = yes ]; then lock_v2 "${cluster_urls%%,*}"; fi
   echo "$PEERS"
 }
 
@@ -48,12 +51,21 @@ holds() {
   read_first_line "$verdict" 'problem [^ ]*'
   [ -z "$first_line" ] || drifted "$first_line"
   read_first_line "$verdict" unknown
-  [ -n "$first_line" ] || return 0
-  if are_all_members_running; then holds_access_and_disks; fi
-  refuse "cannot tell whether the cluster is healthy: $first_line"
+  if [ -n "$first_line" ]; then
+    if are_all_members_running; then holds_access_and_disks; fi
+    refuse "cannot tell whether the cluster is healthy: $first_line"
+  fi
+  holds_v2_lock
 }
 
 down() { :; }
+
+# A restored backup may be older than the lock.
+holds_v2_lock() {
+  [ "${LOCKS_V2-}" = yes ] || return 0
+  cluster_urls=$(print_client_urls)
+  is_v2_locked "${cluster_urls%%,*}" || drifted "the v2 API is open to every client"
+}
 
 # Looks for the reason why running members give no verdict. Members whose disks stall together can
 # keep their leader, and then no member's own probe reports drift.

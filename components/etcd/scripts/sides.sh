@@ -38,7 +38,8 @@ print_own_cluster_urls() {
 }
 
 # is_own_cluster URL: recognizes the cluster by the token in its key TOKEN_KEY. quorum.sh writes
-# that key only once all members are up, so until then a matching name and peer URL are enough.
+# that key only once all members are up, and a client may delete or overwrite the key. So unless
+# the key names another cluster, a matching name and peer URL are enough.
 is_own_cluster() {
   local stored_token rows known_columns matching_rows
   if ! stored_token=$(print_key "$1" "$TOKEN_KEY"); then
@@ -46,12 +47,16 @@ is_own_cluster() {
     return 1
   fi
   if [ "$stored_token" = "${TOKEN:?}" ]; then return 0; fi
-  [ -z "$stored_token" ] || return 1
+  if is_foreign_token "$stored_token"; then return 1; fi
   rows=$(list_member_rows "$1") || return 1
   known_columns=$(echo "$PEERS" | awk '{ print ", " $1 ", " $3 ", " }') || exit
   matching_rows=$(select_lines "$rows" -F -e "$known_columns") || exit
   [ -n "$matching_rows" ]
 }
+
+# is_foreign_token VALUE: with TLS, only a member with a certificate of this cluster's CA answers,
+# so another cluster's token there is a copied key.
+is_foreign_token() { [ -z "$tls_folder" ] && matches "$1" '^[A-Za-z0-9_-]+-[0-9a-f]{12}$'; }
 
 # check_access URL: refuses if etcd's authentication keeps the scripts from managing the member at
 # URL. Only the role root may list the users. A member that does not answer passes.

@@ -193,7 +193,7 @@ function memberScripts(
 ): FactScript[] {
   const cluster = clusterSettings(config);
   if (!cluster) return [];
-  const { supervisor, archive } = cluster;
+  const { supervisor, archive, metricsPort } = cluster;
   const member = checksOf(
     "member",
     "etcd/scripts/member.sh",
@@ -203,6 +203,7 @@ function memberScripts(
       ADDRESS: address,
       CLIENT_PORT: String(PORTS.etcdClient),
       PEER_PORT: String(PORTS.etcdPeer),
+      METRICS_PORT: String(metricsPort ?? ""),
       TOKEN: "",
       OWNER: ownerOf(config.identity),
       SUPERVISOR: supervisor,

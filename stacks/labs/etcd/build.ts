@@ -1,3 +1,4 @@
+import * as pulumi from "@pulumi/pulumi";
 import { clientUrl, type MemberIdentity } from "../../../components/etcd/index.ts";
 import { EtcdCluster } from "../../../components/index.ts";
 import { ownerOf } from "../../../components/internal/index.ts";
@@ -15,15 +16,14 @@ export function buildEtcd(
   settings: LabSettings["etcd"],
   shared: SharedResources,
 ): LabOutputs {
-  const { etcd, members } = createEtcdCluster(lab, settings, shared);
+  const { members, outputs } = createEtcdCluster(lab, settings, shared);
+  const clientUrls = members.map((member) => [`etcd-${member.memberName}`, clientUrl(member)]);
   lab.record(...etcdClusterParts(members));
   return {
-    urls: Object.fromEntries(
-      members.map((member) => [`etcd-${member.memberName}`, clientUrl(member)]),
-    ),
+    ...outputs,
+    urls: { ...Object.fromEntries(clientUrls), ...outputs.urls },
     notes: members.slice(0, 1).map((first) => howToConnect(first, members)),
     checks: etcdChecks(members),
-    quorum: etcd.quorum,
   };
 }
 
@@ -47,7 +47,7 @@ export function createEtcdCluster(
   settings: LabSettings["etcd"],
   shared: SharedResources,
 ) {
-  const { supervisor, archive, certificates } = settings;
+  const { supervisor, archive, certificates, compaction, metricsPort, clients } = settings;
   const hosts = shared.hosts();
   const tls = shared.hasEtcdTls;
   const members = hosts.map(({ name, address, ssh }) => ({
@@ -65,10 +65,40 @@ export function createEtcdCluster(
       source: archive && { kind: "archive", ...archiveInput(shared, archive) },
       rotation: certificates.rotation,
       certificateDays: certificates.days,
+      compaction,
+      metricsPort,
+      clients,
       continueFrom: shared.continueFrom,
       owner: ownerOf(shared.identity),
     },
     { parent: lab },
   );
-  return { etcd, members: members.filter(({ host }) => !host.gone) };
+  const living = members.filter(({ host }) => !host.gone);
+  const outputs = {
+    urls: metricsUrls(living, metricsPort),
+    quorum: etcd.quorum,
+    ...(clients.length > 0 && { etcdClients: clientOutputs(etcd) }),
+  };
+  return { etcd, members: living, outputs };
 }
+
+function metricsUrls(
+  members: readonly MemberIdentity[],
+  metricsPort: number | undefined,
+): Record<string, string> {
+  if (metricsPort === undefined) return {};
+  return Object.fromEntries(
+    members.map(({ memberName, address }) => [
+      `metrics-${memberName}`,
+      `http://${address}:${metricsPort}/metrics`,
+    ]),
+  );
+}
+
+/** One secret keeps the certificates out of the summary that Pulumi prints after each update. */
+const clientOutputs = ({ caCertificate, clientCredentials }: EtcdCluster): pulumi.Output<object> =>
+  pulumi.secret(
+    Object.fromEntries(
+      Object.entries(clientCredentials).map(([name, own]) => [name, { caCertificate, ...own }]),
+    ),
+  );

@@ -1,6 +1,7 @@
 import * as z from "zod";
-import { expected, text } from "../../../components/internal/index.ts";
-import { checksums } from "../../values/fields.ts";
+import { compactionProblem } from "../../../components/etcd/index.ts";
+import { expected, PORTS, text } from "../../../components/internal/index.ts";
+import { checksums, port, refinementOf } from "../../values/fields.ts";
 import { describeLab } from "../describe.ts";
 
 /** Settings for installing etcd from a release archive instead of the distribution's package. */
@@ -39,6 +40,22 @@ export const CLUSTER_SETTINGS = {
     .optional()
     .describe("Whether etcd uses TLS; enabled by default on your own hosts"),
   certificates: certificates.prefault({}),
+  compaction: text("a time such as 30m, or off")
+    .superRefine(refinementOf(compactionProblem))
+    .optional()
+    .describe(
+      "How long etcd keeps old revisions, such as `30m` or `72h`, or `off`; a new cluster keeps `1h`",
+    ),
+  metricsPort: port
+    .refine(
+      (chosen) => chosen !== PORTS.etcdClient && chosen !== PORTS.etcdPeer,
+      expected("a port that etcd does not use yet"),
+    )
+    .describe("Port at which each member serves `/metrics` and `/health`, without TLS"),
+  clients: z
+    .array(text("a name"))
+    .default([])
+    .describe("Names of the clients that get their own certificate, in the output `etcdClients`"),
 };
 
 /**

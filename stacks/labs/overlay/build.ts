@@ -31,7 +31,7 @@ export function buildOverlay(
 
   // Run one etcd member on each host. The hosts are either the user's hosts or practice nodes.
   const hosts = shared.hosts();
-  const { etcd, members } = createEtcdCluster(lab, settings, shared);
+  const { etcd, members, outputs } = createEtcdCluster(lab, settings, shared);
 
   // Configure each Docker engine to use the etcd member on the same host as its cluster store.
   const { token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
@@ -102,9 +102,8 @@ export function buildOverlay(
     ...overlayNetworkParts(DEMO, subnet, alive),
   );
   return {
-    urls: {},
+    ...outputs,
     overlay: lab.offer(network, (index) => addressAt(MAX_HOSTS + index)),
     checks: overlayChecks(members, containers, OUTSIDER),
-    quorum: etcd.quorum,
   };
 }

@@ -157,6 +157,8 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
     };
   };
   const failure = (options: Options) => messageOf(stack.up({ program: program(options) }));
+  const acceptLossOf = (clusterToken: string) =>
+    stack.setConfig("dockernet:discardData", { value: `etcd@${clusterToken}` });
   /** Reads, on both nodes, the etcd key that the first test wrote. */
   const kept = () => both("env", "ETCDCTL_API=2", "etcdctl", "get", "/kept");
   const memberProcess = (node: number) => on(node, "pgrep", "-a", "etcd");
@@ -207,7 +209,8 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
       `/usr/bin/etcd --name docker-node1 --initial-advertise-peer-urls http://${a}:2380 --listen-peer-urls http://${a}:2380 ` +
         `--listen-client-urls http://${a}:2379,http://127.0.0.1:2379 --advertise-client-urls http://${a}:2379 ` +
         `--initial-cluster-token ${token} --initial-cluster docker-node1=http://${a}:2380,docker-node2=http://${b}:2380 ` +
-        "--initial-cluster-state new --data-dir /var/lib/dockernet-etcd-docker-node1/data --enable-v2",
+        "--initial-cluster-state new --data-dir /var/lib/dockernet-etcd-docker-node1/data --enable-v2 " +
+        "--auto-compaction-mode=periodic --auto-compaction-retention=1h",
     );
     for (const user of await both("sh", "-c", "ps -o uid= -p $(pidof etcd)"))
       assert.ok(Number(user) >= 61_184, user);
@@ -288,6 +291,7 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
   it("replaces the cluster when tokenPrefix changes, but fails the preview if the cluster is protected", async () => {
     const tokenPrefix = "other";
     await up({ until: "network", protect: true });
+    await acceptLossOf(token);
     const preview = stack.preview({
       program: program({ until: "network", tokenPrefix, protect: true }),
     });
@@ -559,6 +563,7 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
         await on(1, "ls", "/var/lib/dockernet-etcd-docker-node1"),
         /^data\.before-lost-[0-9a-f]{10}$/m,
       );
+      await acceptLossOf(before.values.token);
       const { values } = await up({ ...settings, tokenPrefix: "another" });
       assert.notEqual(values.token, before.values.token);
       assert.deepEqual(

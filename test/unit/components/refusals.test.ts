@@ -169,6 +169,24 @@ const REFUSALS: Record<string, readonly [object, ...Row[]]> = {
     [{ members: [member(1, { address: "node1" })] }, "node1"],
     [{ members: [member(1, { peerPort: 65_536 })] }, "65536"],
     [{ tokenPrefix: "a b" }, "token"],
+    ...["1", "0h", "1d", "-1h", "1h30m", "", "1h --debug"].map(
+      (compaction): Row => [{ compaction }, "compaction"],
+    ),
+    ...["auto-compaction-mode", "auto-compaction-retention"].map(
+      (flag): Row => [{ compaction: "off", flags: { [flag]: "1" } }, flag],
+    ),
+    [{ metricsPort: 0 }, "65535"],
+    [{ metricsPort: 2379 }, "10.0.0.1:2379"],
+    [{ metricsPort: 9000 }, "10.0.0.1:9000"],
+    [
+      { members: [member(1, { metricsPort: 9000 })], flags: { "listen-metrics-urls": "x" } },
+      "listen-metrics-urls",
+    ],
+    ...["root", "etcd-member", "etcd-client", "Root", "a b", "a/b", "..", "a\nO = b"].map(
+      (client): Row => [{ clients: [client] }, "client"],
+    ),
+    [{ clients: ["shop", "shop"] }, "shop"],
+    [{ clients: ["shop"], tls: false }, "TLS"],
     [{ rotation: "a b" }, "rotation"],
     [{ certificateDays: 0 }, "3650"],
     ...["data-dir", "initial-cluster", "name", "listen-client-urls", "enable-v2", "--debug"].map(

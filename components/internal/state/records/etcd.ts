@@ -59,9 +59,14 @@ export const EtcdQuorumRecord = defineRecord({
 export const EtcdRosterRecord = defineRecord({
   component: "EtcdCluster",
   step: /-roster$/,
-  fields: { text: added(text("TEXT"), undefined) },
+  fields: {
+    text: added(text("TEXT"), undefined),
+    /** The compaction without the argument. Releases up to 1.5.0 have kept the whole history. */
+    defaultCompaction: added(text("DEFAULT_COMPACTION"), "off"),
+  },
   convert: (roster, step) => ({
     text: scriptRunOf(step).output ?? "",
+    defaultCompaction: roster.defaultCompaction,
     stepId: StepIdRecord.read(step)?.stepId,
     /**
      * True for a 0.1.0 release, whose state may lack the proof that the cluster has had a quorum.

@@ -78,6 +78,28 @@ describe("the certificates of an etcd cluster", () => {
     );
   });
 
+  it("name each client, stay when another client comes or goes, and are renewed with the others", () => {
+    const CLIENTS = "shop shop-2";
+    const one = printed({ CLIENTS: "shop-2" }, first);
+    const two = printed({ CLIENTS }, one);
+    assert.equal(printed({ CLIENTS: "shop-2" }, two), one);
+    assert.equal(printed({}, two), first);
+    const shop = readCertificates(two).named.get("shop") ?? assert.fail();
+    assert.equal(credentialsProblem({ caCertificate: made.ca, ...shop }), undefined);
+    const { subject, keyUsage, serialNumber } = new X509Certificate(shop.certificate);
+    assert.match(subject, /^CN=shop$/m);
+    assert.deepEqual(keyUsage, ["1.3.6.1.5.5.7.3.2"]);
+    assert.ok(serialsNotValidYet(two, nowSec() - 2 * BACKDATED_SEC, []).includes(serialNumber));
+    for (const [variable, value] of [
+      ["ROTATION", "2"],
+      ["DAYS", "30"],
+      ["DISCARDED", serialNumber],
+    ] as const) {
+      const { named } = readCertificates(printed({ CLIENTS, [variable]: value }, two));
+      assert.notEqual((named.get("shop") ?? assert.fail()).key, shop.key, variable);
+    }
+  });
+
   it("are renewed when the rotation changes, and stay trusted until the following rotation", () => {
     const rotated = readCertificates(printed({ ROTATION: "2027" }, first));
     const trusts = (ca: string, own: string) =>

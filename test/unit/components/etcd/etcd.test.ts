@@ -66,7 +66,7 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     const slow = { ...second, host: { ...second.host, slowness: 6 } as Host };
     const flagsOf = async (args: Partial<EtcdClusterArgs>) => {
       seen = await recordResources();
-      cluster(args);
+      cluster({ compaction: "off", ...args });
       await settled(seen);
       return /^FLAGS='(.*)'$/m.exec(scriptOf("etcd-docker-node1"))?.[1];
     };
@@ -80,6 +80,35 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
       await flagsOf({ members: [first, slow], flags }),
       "--election-timeout=9000 --heartbeat-interval=600",
     );
+  });
+
+  it("a flag for the compaction wins over the default, and a secret flag leaves the roster readable", async () => {
+    cluster({ flags: pulumi.secret({ "auto-compaction-retention": "72" }) });
+    await settled(seen);
+    assert.match(scriptOf("etcd-docker-node1"), /^FLAGS='--auto-compaction-retention=72'$/m);
+    assert.match(String(inputsOf(seen, LOCAL, "etcd-roster").stdin), /^DEFAULT_COMPACTION='off'$/m);
+  });
+
+  it("a member's metricsPort wins over the cluster's, and a member without any has no target", async () => {
+    const mixed = [member(1), { ...member(2), metricsPort: 9000 }];
+    const targetsOf = (name: string, metricsPort?: number) =>
+      resolved(new EtcdCluster(name, { members: mixed, metricsPort }).metricsTargets);
+    assert.deepEqual(await targetsOf("a", 2381), ["192.168.174.141:2381", "192.168.174.142:9000"]);
+    assert.deepEqual(await targetsOf("b"), ["192.168.174.142:9000"]);
+    await settled(seen);
+  });
+
+  it("only a cluster with clients and the v2 API closes that API", async () => {
+    for (const [args, locks] of [
+      [{ clients: ["shop"] }, "yes"],
+      [{ clients: ["shop"], enableV2: false }, "no"],
+      [{}, "no"],
+    ] as const) {
+      seen = await recordResources();
+      cluster(args);
+      await settled(seen);
+      assert.match(scriptOf("etcd-quorum"), new RegExp(`^LOCKS_V2='${locks}'$`, "m"));
+    }
   });
 
   it("a cluster accepts etcd 3.6 if the v2 API is disabled", async () => {
@@ -117,7 +146,10 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     ]);
     const second = scriptOf("etcd-docker-node2");
     assert.match(second, new RegExp(`^MEMBERS='${initial}'$`, "m"));
-    assert.match(second, /^FLAGS='--a=1 --b=2'$/m);
+    assert.match(
+      second,
+      /^FLAGS='--a=1 --auto-compaction-mode=periodic --auto-compaction-retention=1h --b=2'$/m,
+    );
     assert.match(second, /^V2='yes'$/m);
     assert.match(
       second,

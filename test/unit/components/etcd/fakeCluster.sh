@@ -48,6 +48,7 @@ answer_etcdctl() {
     done <"$at/members"
     ;;
   "get --print-value-only dockernet/token") cat "$at/token" ;;
+  "put dockernet/token "*) echo "$3" >"$at/token" ;;
   get*) printf '"Revision" : %s\n"Count" : 1\n' "$(cat "$at/revision")" ;;
   "endpoint hashkv --rev 0 "*) print_fake_hash "$(cat "$at/revision")" ;;
   "endpoint hashkv"*)

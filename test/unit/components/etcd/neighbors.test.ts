@@ -196,6 +196,14 @@ describe("an etcd member", () => {
     }
   });
 
+  it("is refused the metrics port of another stack's stopped member, and its ports for the metrics", () => {
+    const metrics = { "dockernet-etcd-b/arguments": "--listen-metrics-urls http://127.0.0.1:9000" };
+    for (const files of [other("b", 9000), { ...other("b", 1), ...metrics }]) {
+      const { status, stderr } = host(files).run("METRICS_PORT=9000; check_owner");
+      assert.deepEqual([status, stderr.includes("p/first")], [1, true], stderr);
+    }
+  });
+
   it("keeps a port that it has, and shares a peer port with a member on another address", () => {
     const own = { "dockernet-etcd-a/arguments": "--listen-client-urls https://127.0.0.1:2379" };
     for (const files of [{ ...own, ...other("b", 2379) }, ownerless("https://10.0.0.9:2380")])

@@ -24,6 +24,7 @@ import {
   recordResources,
   resolved,
   settled,
+  textOf,
 } from "../../mocks.ts";
 
 const SSH = { kind: "ssh", connection: { host: "10.0.0.11", hostKey: "ssh-ed25519 AAAA" } };
@@ -178,6 +179,16 @@ describe("the Pulumi provider that offers the components to other languages", ()
       "healthcheck.test",
       "tests",
     );
+  });
+
+  it("passes etcd's compaction, metrics port and clients on, and returns a secret key", async () => {
+    await prepare();
+    const settings = { compaction: "72h", metricsPort: 2381, clients: ["shop"] };
+    const { state } = await make("EtcdCluster", referring({ ...INPUTS.EtcdCluster, ...settings }));
+    const script = textOf(inputsOf(seen, "command:remote:Command", "it-node1@node1").stdin);
+    assert.match(script, /^FLAGS='.* --auto-compaction-retention=72h'$/m);
+    assert.deepEqual(await resolved(state.metricsTargets), ["10.0.0.11:2381"]);
+    assert.ok(await pulumi.isSecret(state.clientCredentials.shop.privateKey));
   });
 
   it("creates every component in the schema, and returns all of the declared outputs", async () => {
