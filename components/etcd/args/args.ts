@@ -134,7 +134,7 @@ export interface EtcdClusterArgs extends EtcdSettings {
    * How long etcd keeps the old revisions of v3 keys: a whole number of seconds, minutes or hours,
    * such as `30m` or `72h`, or `off` to keep them all. A change restarts the members one at a time.
    * Refused together with `auto-compaction-…` in `flags`.
-   * @default - `1h`, or `off` for a cluster that dockernet 1.5.0 or older has created. If the
+   * @default - `1h`, or `off` for a cluster that is older than this argument. If the
    * cluster has ever been set to keep more, the longest such time; `auto-compaction-…` in `flags`
    * counts as `off`
    */

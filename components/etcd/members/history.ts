@@ -36,7 +36,7 @@ export function planHistory(
   return pulumi.unsecret(withoutDependencies(history));
 }
 
-/** A cluster of a release up to 1.5.0 has recorded no default, and the first has no roster. */
+/** A cluster that has members and no roster is not new, and so keeps its history. */
 export function recordedDefault(state: readonly StoredResource[], token: string): string {
   const roster = rosterStepOf(state, token);
   if (roster) return roster.defaultCompaction;

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { compactionProblem } from "../../../components/etcd/index.ts";
 import { expected, PORTS, text } from "../../../components/internal/index.ts";
-import { checksums, port, refinementOf } from "../../values/fields.ts";
+import { checksums, port } from "../../values/fields.ts";
 import { describeLab } from "../describe.ts";
 
 /** Settings for installing etcd from a release archive instead of the distribution's package. */
@@ -28,6 +28,8 @@ const certificates = z.strictObject({
     .describe("Validity of the certificates, in days"),
 });
 
+const A_COMPACTION = expected("a time such as 90s, 30m or 72h, or off");
+
 /** The etcd cluster settings that the labs `etcd` and `overlay` have in common. */
 export const CLUSTER_SETTINGS = {
   supervisor: z
@@ -40,8 +42,9 @@ export const CLUSTER_SETTINGS = {
     .optional()
     .describe("Whether etcd uses TLS; enabled by default on your own hosts"),
   certificates: certificates.prefault({}),
-  compaction: text("a time such as 30m, or off")
-    .superRefine(refinementOf(compactionProblem))
+  compaction: z
+    .string(A_COMPACTION)
+    .refine((given) => !compactionProblem(given), A_COMPACTION)
     .optional()
     .describe(
       "How long etcd keeps old revisions, such as `30m` or `72h`, or `off`; a new cluster keeps `1h`",
