@@ -46,6 +46,7 @@ export function waitForQuorum(
         RECOVER: recoverCommand(),
         CHOSEN: chosen,
         SLOWNESS: slownessVariable(cluster),
+        LOCKS_V2: cluster.enableV2 && cluster.clients.length > 0 ? "yes" : "no",
         TIMEOUT: String(quorumTimeoutSec),
         ...rerunTriggers,
       },
