@@ -3,7 +3,7 @@ import { lastRunOf } from "../host/access/lastRun.ts";
 import { awaitAddresses } from "../host/access/lateAddresses.ts";
 import { type Host, HostScript } from "../host/HostScript.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
-import { labRecoverCommand } from "../internal/pulumi/commandLines.ts";
+import { labRecoverCommand, restoreCommand } from "../internal/pulumi/commandLines.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { stackOwner } from "../internal/pulumi/ownLabels.ts";
@@ -118,6 +118,7 @@ export class EtcdMember extends pulumi.ComponentResource {
           ...OwnerRecord.write({ owner: args.owner ?? "" }),
           STACK: stackOwner(),
           LAB_RECOVER: labRecoverCommand(),
+          RESTORE: restoreCommand(),
           CERTIFICATE: issued?.certificate ?? "",
           KEY: issued?.key ?? "",
           ...args.installation,

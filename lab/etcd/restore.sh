@@ -14,12 +14,14 @@
 #   finish    removes the prepared data and the note
 #
 # Variables, besides those of replace.sh:
-#   BACKUP  a text that tells this backup from others
-#   FILES   for `prepare`: one "NAME BYTES" line for each file of the backup that is sent
-#   STORE   for `prepare`, if the backup's networks are not to be kept: the keys that replace those
-#           networks, one URL-encoded `NAME VALUE` per line
+#   BACKUP    a text that tells this backup from others
+#   FILES     for `prepare`: one "NAME BYTES" line for each file of the backup that is sent
+#   LOCKS_V2  for `prepare`: yes if the v2 API must be closed to named clients
+#   STORE     for `prepare`, if the backup's networks are not to be kept: the keys that replace
+#             those networks, one URL-encoded `NAME VALUE` per line
 . ./replace.sh
 . ./scratch.sh
+. ../../components/etcd/scripts/v2Lock.sh
 
 NOTE=$STATE/restoring
 
@@ -88,6 +90,8 @@ adopt_copy() {
   ctl "$SCRATCH_URL" alarm disarm >/dev/null
   ctl "$SCRATCH_URL" put dockernet/token "$(flag initial-cluster-token)" >/dev/null || refuse "the copy does not accept writes"
   [ -z "${STORE+set}" ] || replace_networks
+  # The backup may be older than the first named client.
+  if [ "${LOCKS_V2:?}" = yes ]; then lock_v2 "$SCRATCH_URL"; fi
   rows=$(ctl "$SCRATCH_URL" member list)
   ctl "$SCRATCH_URL" member update "${rows%%,*}" --peer-urls "$(flag initial-advertise-peer-urls)" >/dev/null
 }

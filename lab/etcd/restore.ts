@@ -13,6 +13,8 @@ export interface Restore {
   readonly hosts: readonly EtcdHost[];
   readonly backup: Backup;
   readonly networks: NetworkSource;
+  /** True if the cluster's v2 API must be closed to named clients. */
+  readonly locksV2: boolean;
   readonly progress: Progress;
   /** Ends the restore after the current step, and puts the former data back. */
   readonly signal: AbortSignal;
@@ -72,10 +74,10 @@ export async function restore(request: Restore): Promise<void> {
 
 /** Makes a cluster of one from the backup, beside the running member, and verifies its keys. */
 async function prepare(host: EtcdHost, request: Restore): Promise<void> {
-  const { backup, networks, progress, signal } = request;
+  const { backup, networks, locksV2, progress, signal } = request;
   progress.report(`sending the backup to ${host.name}, and starting a scratch member from it`);
   const FILES = backup.parts.map(({ name, bytes }) => `${name} ${bytes}`).join("\n");
-  const variables = { FILES, ...(await storeVariable(networks)) };
+  const variables = { FILES, LOCKS_V2: locksV2 ? "yes" : "no", ...(await storeVariable(networks)) };
   async function* contents(): AsyncGenerator<Buffer> {
     for (const { name, bytes, read } of backup.parts)
       yield* withShownBytes(read(), bytes, `sending ${name}`, progress);

@@ -94,7 +94,9 @@ export function chosenCluster(
   wanted: string | undefined,
 ): RecordedCluster {
   if (clusters.length === 0)
-    throw new LabError(`the stack ${stack} has no EtcdCluster; pulumi up creates a declared one`);
+    throw new LabError(
+      `the stack ${stack} has no etcd member; pulumi up creates the members of an EtcdCluster`,
+    );
   const [cluster, second] = clusters.filter(({ name }) => name === (wanted ?? name));
   if (cluster && !second) return cluster;
   const names = clusters.map(({ name }) => name).join(", ");

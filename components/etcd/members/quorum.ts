@@ -27,6 +27,7 @@ export function waitForQuorum(
   const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
   const serials = pulumi.all(cluster.members.map(({ host }) => vmSerialOf(host)));
   const memberLines = livingIdentities.apply((all) => all.map(memberLine));
+  const locksV2 = cluster.enableV2 && cluster.clients.length > 0 ? "yes" : "no";
   const rerunTriggers = {
     STARTED: starts.apply((lines) => lines.join("")),
     REPAIRS: repairCounts.then((counts) => counts.join(" ")),
@@ -39,14 +40,13 @@ export function waitForQuorum(
       script: new URL("../scripts/quorum.sh", import.meta.url),
       variables: {
         NAME: firstLivingMember.memberName,
-        ...EtcdQuorumRecord.write({ token, rosterDigest, members: memberLines }),
+        ...EtcdQuorumRecord.write({ token, rosterDigest, members: memberLines, locksV2 }),
         SUPERVISOR: cluster.supervisor,
         ...OwnerRecord.write({ owner: cluster.owner }),
         LAB_RECOVER: labRecoverCommand(),
         RECOVER: recoverCommand(),
         CHOSEN: chosen,
         SLOWNESS: slownessVariable(cluster),
-        LOCKS_V2: cluster.enableV2 && cluster.clients.length > 0 ? "yes" : "no",
         TIMEOUT: String(quorumTimeoutSec),
         ...rerunTriggers,
       },

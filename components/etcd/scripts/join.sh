@@ -6,6 +6,7 @@
 #   MEMBERS  all configured members, in the format of --initial-cluster
 #   EXISTS   whether the cluster may have been running when its members or hosts last changed: yes,
 #            no or lost (etcd/members/rosterRules.ts)
+#   RESTORE  the command that restores a backup
 . ./copies.sh
 . ./leave.sh
 
@@ -65,7 +66,7 @@ refuse_join_without_quorum() {
   urls=$(print_client_urls | sed 's/,/, /g')
   other_member=$(print_other_member)
   advice=$(print_recovery_advice "$other_member")
-  refuse "it has no data, and no member of its cluster answers with a quorum ($urls), so it cannot join. The other members must run, and this host must reach them at these URLs; $advice. If none has it, restore a backup, or replace the cluster's token (the resource that ends in -creation) for an empty one"
+  refuse "it has no data, and no member of its cluster answers with a quorum ($urls), so it cannot join. The other members must run, and this host must reach them at these URLs; $advice. If none has it, restore a backup: ${RESTORE-}. If all hosts are new, or for an empty cluster, first replace the cluster's token (pulumi up --replace, with the resource that ends in -creation)"
 }
 
 # Prints the other member's name in a two-member cluster, or else the placeholder MEMBER.

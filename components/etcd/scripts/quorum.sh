@@ -61,7 +61,6 @@ holds() {
 
 down() { :; }
 
-# A restored backup may be older than the lock.
 holds_v2_lock() {
   [ "${LOCKS_V2-}" = yes ] || return 0
   cluster_urls=$(print_client_urls)

@@ -41,6 +41,11 @@ export const stackRenameCommand = (newName: string): string =>
 export const recoverCommand = (...words: readonly string[]): string =>
   onOwnStack("npx dockernet recover", words);
 
+export const restoreCommand = (): string =>
+  isLab()
+    ? `npx lab restore ${quoteIfNeeded(pulumi.getStack())}`
+    : onOwnStack("npx dockernet restore", []);
+
 /** Returns an empty string outside of a lab. */
 export const labRecoverCommand = (): string =>
   isLab() ? `npx lab recover ${quoteIfNeeded(pulumi.getStack())}` : "";

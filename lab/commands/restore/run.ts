@@ -1,4 +1,5 @@
 import { type Command, Option } from "commander";
+import { EtcdQuorumRecord, type StoredResource } from "../../../components/internal/index.ts";
 import { formatKeyCounts } from "../../etcd/keys.ts";
 import type { NetworkSource } from "../../etcd/networks.ts";
 import { restore } from "../../etcd/restore.ts";
@@ -55,9 +56,12 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Carries a plan out. A signal puts the former data back, and does not end the command. */
 export async function carryOutRestore(
-  { cluster, backup }: RestorePlan,
+  { cluster, backup, members }: RestorePlan,
+  state: readonly StoredResource[],
   networks: NetworkSource,
 ): Promise<void> {
+  const quorum = EtcdQuorumRecord.readAll(state).find(({ token }) => token === members[0]?.token);
+  const locksV2 = quorum?.locksV2 === "yes";
   const interruption = new AbortController();
   const { signal } = interruption;
   const interrupt = () => interruption.abort(new LabError("it was interrupted"));
@@ -65,7 +69,7 @@ export async function carryOutRestore(
   console.log("");
   try {
     await withProgress(report, (progress) =>
-      restore({ hosts: cluster.members, backup, networks, progress, signal }),
+      restore({ hosts: cluster.members, backup, networks, locksV2, progress, signal }),
     );
   } finally {
     for (const name of SIGNALS) process.off(name, interrupt);

@@ -34,6 +34,7 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
     let owner: ShopOwner;
     let archive: Awaited<ReturnType<typeof packEtcd>> | undefined;
     let keys: string;
+    let clients: string[] = [];
 
     const ask = (name: string, words: string) => hosts().on(name, etcdctl(name, words));
     const keysOn = (name: string) => ask(name, "get --prefix /shop/");
@@ -56,7 +57,7 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
         kind: "archive",
         url: "file:///opt/etcd.tar.gz",
       };
-      const args = { flags: FLAGS, ...(archive && { enableV2: false, source }) };
+      const args = { flags: FLAGS, clients, ...(archive && { enableV2: false, source }) };
       writeFiles(owner.home, {
         "shop/index.ts": `import { getStack } from "@pulumi/pulumi";
           import { EtcdCluster } from "dockernet";
@@ -104,7 +105,10 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
       assert.deepEqual([code, /\/var\/tmp/.test(printed), await sums()], [2, true, before]);
     });
 
+    // From here on the program has a client, so each restore must close the backup's open v2 API.
     it("restores the backup into another stack in the drill", async () => {
+      clients = ["shop"];
+      await writeProgram();
       const [drill = "", end = ""] = recipe("stack init drill").split(/^#.*\n/m);
       await owner.runs(drill);
       assert.equal(await keysOn("h3"), keys);
@@ -118,6 +122,17 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
       await owner.runs(recipe("pulumi up\nnpx dockernet restore\n"));
       assert.deepEqual([await keysOn("h1"), await keysOn("h2")], [keys, keys]);
       assert.match(await ask("h2", "role get shop"), /\/shop\//);
+      await isUnchanged();
+    });
+
+    it("restores the keys after both hosts are lost", async () => {
+      for (const name of ["h1", "h2"]) await hosts().replace(name);
+      await writeProgram();
+      await owner.runs(
+        "npx dockernet recover --yes --lost h1 --lost h2 --without-witness h1 --without-witness h2",
+      );
+      await owner.runs(recipe("--replace"));
+      assert.equal(await keysOn("h2"), keys);
       await isUnchanged();
     });
 

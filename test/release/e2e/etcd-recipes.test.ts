@@ -94,7 +94,7 @@ for (const labName of ["etcd", "overlay"]) {
 
     it("goes back to an empty cluster of the former version, and copies the keys", async () => {
       await shell("npx pulumi config rm -s ENV --path dockernet:LAB.archive");
-      await shell(recipe("--replace"));
+      await shell(recipe("-s ENV --replace"));
       assert.match(await etcdctl("endpoint status"), /, 3\.4\./);
       assert.equal(await etcdctl("get /mine/key"), "");
       // make-mirror runs until it is stopped.

@@ -54,6 +54,8 @@ export const EtcdQuorumRecord = defineRecord({
     /** The members that the run has seen healthy. */
     members: added(PEERS, []),
     rosterDigest: added(text("ROSTER"), undefined),
+    /** `yes` if the v2 API is closed to named clients. */
+    locksV2: added(text("LOCKS_V2"), "no"),
   },
 });
 

@@ -34,6 +34,7 @@ async function restored({ failing = [] as string[], interruptedAt = "", listed =
     hosts,
     backup: await backupOf([v3("a")]),
     networks: "backup" as const,
+    locksV2: false,
     progress: { report() {}, show() {} },
     signal: interruption.signal,
   };
