@@ -18,8 +18,11 @@ GAP='!'
 # list_keys URL [local]: with `local`, reads only the member's own data, which needs no quorum.
 list_keys() {
   echo keys
-  if print_v2_line "$@" && print_v3_lines "$@"; then echo listed; else echo unlisted; fi
+  if is_serving "$1" && print_v2_line "$@" && print_v3_lines "$@"; then echo listed; else echo unlisted; fi
 }
+
+# is_serving URL: until its first quorum, etcd accepts a request and lets it wait.
+is_serving() { print_status_field "$1" DBSize >/dev/null; }
 
 print_v2_line() {
   local response query='recursive=true&quorum=true'

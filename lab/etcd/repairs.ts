@@ -50,7 +50,8 @@ async function freeSpace(cluster: OperatedCluster): Promise<void> {
   if (!remaining) return;
   throw new LabError(
     `${remaining.what}, even without old revisions: delete v3 keys with etcdctl del, ` +
-      `then run ${cluster.commands.recover} again`,
+      `then run ${cluster.commands.recover} again. ` +
+      "In your own program you can also raise quota-backend-bytes in flags",
   );
 }
 

@@ -10,7 +10,8 @@
 #   withdraw  stops the member, and notes that a restore is under way
 #   switch    on the first host: moves the member's data aside, and starts the prepared cluster
 #   add, join as in replace.sh
-#   put_back  undoes a failed restore: moves the old data back, and starts the member
+#   put_back  undoes a failed restore: keeps the new data as a copy, moves the old data back, and
+#             starts the member
 #   finish    removes the prepared data and the note
 #
 # Variables, besides those of replace.sh:
@@ -128,10 +129,21 @@ switch() {
 
 put_back() {
   halt
-  if [ -e "$ASIDE" ]; then move_back; fi
+  if [ -e "$ASIDE" ]; then
+    keep_restored_data
+    move_back
+  fi
   start_member
   clean_up
 }
+
+# Clients may have written to the restored cluster.
+keep_restored_data() (
+  ASIDE=$ASIDE-undone
+  has_data || return 0
+  move_aside
+  print_aside
+)
 
 finish() {
   take_turn

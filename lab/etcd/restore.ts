@@ -25,7 +25,7 @@ type RunVerb = (host: EtcdHost, verb: string) => Promise<Facts>;
 /**
  * Restores a backup on all members. If a step fails, puts the former data back and throws a
  * LabError. The former cluster stops before the restored cluster starts, so even a killed restore
- * never lets clients write to both.
+ * leaves only one of them running.
  */
 export async function restore(request: Restore): Promise<void> {
   const { hosts, backup, progress, signal } = request;
@@ -69,7 +69,7 @@ export async function restore(request: Restore): Promise<void> {
       `the restore failed, and ${outcome ?? "the old data was put back"}${folder}: ${message}`,
     );
   }
-  for (const host of hosts) await run(host, "finish");
+  for (const host of hosts) await finish(host, run, progress);
 }
 
 /** Makes a cluster of one from the backup, beside the running member, and verifies its keys. */
@@ -105,12 +105,18 @@ async function putBack(
   progress.show("putting the old data back");
   const left: string[] = [];
   for (const host of stopped) {
-    await run(host, "put_back").catch((error) => {
-      progress.report(`${host.name} could not be put back: ${error.message}`);
+    try {
+      const undone = (await run(host, "put_back")).get("aside");
+      if (undone) progress.report(`${host.name} keeps the restored data in ${undone}`);
+    } catch (error) {
+      progress.report(`${host.name} could not be put back: ${(error as Error).message}`);
       left.push(host.name);
-    });
+    }
   }
-  if (!stopped.includes(first))
-    await run(first, "finish").catch((error) => progress.report(error.message));
+  if (!stopped.includes(first)) await finish(first, run, progress);
   return left.length === 0 ? undefined : `the data of ${left.join(", ")} may still be set aside`;
 }
+
+/** The next restore removes what a failure here leaves, so the failure is only reported. */
+const finish = (host: EtcdHost, run: RunVerb, progress: Progress): Promise<unknown> =>
+  run(host, "finish").catch((error) => progress.report(`could not clean up: ${error.message}`));

@@ -30,7 +30,7 @@ scratch() {
   refuse "no member starts from the copy: $(tail -n 3 "$folder.log")"
 }
 
-# unpack FOLDER: turns the files of a backup in FOLDER (backupFile.ts) into FOLDER/data.
+# unpack FOLDER: turns the files of a backup in FOLDER (manifest.ts) into FOLDER/data.
 unpack() {
   if [ -e "$1/snapshot.db.gz" ]; then
     gzip -dc "$1/snapshot.db.gz" >"$1/snapshot.db" || refuse "the copy could not be unpacked"

@@ -57,7 +57,8 @@ export async function writeBackup<T>(
     return result;
   } catch (error) {
     // The error of a write names no file.
-    if ((error as NodeJS.ErrnoException).syscall) Object.assign(error as Error, { path: file });
+    const failure = error as NodeJS.ErrnoException;
+    if (failure.syscall) failure.path ??= file;
     throw error;
   } finally {
     folder.remove();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { packEtcd } from "../../support/etcd/archive.ts";
+import { unitOf } from "../../support/etcd/onVms.ts";
 import { assertSameData } from "../../support/etcd/sameData.ts";
 import { blocksOfGuide } from "../../support/guides.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
@@ -146,6 +147,17 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
       assert.equal(await keysOn("h2"), keys);
       await isUnchanged();
       await ask("h1", "del large");
+    });
+
+    it("plans a restore at once while a member waits for its first quorum", async () => {
+      await hosts().on("h2", `systemctl stop ${unitOf("h2")}`);
+      await hosts().on(
+        "h1",
+        `systemctl stop ${unitOf("h1")}; systemctl start --no-block ${unitOf("h1")}`,
+      );
+      const { code, printed } = await owner.tries("timeout 60 npx dockernet restore --yes");
+      assert.deepEqual([code, printed.includes("--overwrite")], [1, true], printed);
+      await owner.runs(QUICK_UP);
     });
 
     /** Deletes a key, starts a restore, and sends a signal once the restore has printed `line`. */

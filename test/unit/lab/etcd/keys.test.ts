@@ -77,6 +77,7 @@ describe("the script that lists the v3 keys in pages", () => {
       writeFileSync(join(folder, `page${index}`), page);
     const call = `${format === "json" ? "command() { return 1; }" : ""}
       serves_v2() { return 1; }
+      is_serving() { :; }
       print_page_limit() { echo 2; }
       ctl_on_input() {
         case $(cat) in

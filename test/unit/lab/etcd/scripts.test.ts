@@ -217,9 +217,10 @@ describe("the restore of an etcd member", () => {
 
       assert.equal(run("start_member() { :; }; put_back"), 0);
       assert.deepEqual([logIn("data"), inode()], ["all writes", before]);
+      assert.deepEqual(readdirSync(state), ["aside-undone", "data"]);
       assert.deepEqual(
-        [readdirSync(state), readdirSync(join(state, "data"))],
-        [["data"], ["member"]],
+        [logIn("aside-undone"), readdirSync(join(state, "data"))],
+        ["restored", ["member"]],
       );
     });
   }
