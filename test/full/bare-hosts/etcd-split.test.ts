@@ -106,7 +106,10 @@ describe("three etcd members of which one goes astray", function () {
     const isRecovered = async (stray: string) => {
       const earlier = await etcd.copiesOn(stray);
       await etcd.recover(await project().refusal(UP));
-      assert.equal((await etcd.copiesOn(stray)).length, earlier.length + 1);
+      const added = (await etcd.copiesOn(stray)).filter((copy) => !earlier.includes(copy));
+      assert.equal(added.length, 1);
+      // The next update of this member would name the copy too.
+      await on(stray, `rm -r ${added[0]}`);
       await etcd.assertEverywhere("value", "genuine-value");
       await etcd.assertHealthy();
     };
