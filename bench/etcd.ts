@@ -119,8 +119,7 @@ export async function benchmarkVerdict(benchmark: BenchmarkRun): Promise<string>
 
 /** The size of each value that the benchmarks write to etcd. */
 const VALUE_BYTES = 10_000;
-/** With 800 MB of such values, the database has about 1 GB. */
-const BACKUP_MEGABYTES = [1, 100, 800];
+const BACKUP_MEGABYTES = [1, 1000];
 
 /**
  * Times the package's backup and restore of one member, with and without the v2 API. etcdctl saves
