@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { stop } from "esbuild";
 import pMap from "p-map";
 import { stdinShellCommand } from "../components/internal/shell/hostShell.ts";
 import { run } from "../components/internal/util/run.ts";
@@ -128,6 +129,8 @@ const BACKUP_MEGABYTES = [1, 1000];
 export async function benchmarkBackup(benchmark: BenchmarkRun): Promise<string> {
   const command = join(benchmark.work, "dockernet.cjs");
   await bundle(command);
+  // esbuild's process would count as memory of the timed commands.
+  await stop();
   const tables: string[] = [];
   for (const enableV2 of [true, false]) {
     const timings = await timeBackups(benchmark, command, enableV2);
