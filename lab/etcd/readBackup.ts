@@ -62,7 +62,7 @@ export async function readBackup(file: string, progress?: Pick<Progress, "show">
     manifest,
     parts,
     unpackedBytes: parts.reduce((sum, { unpackedBytes }) => sum + unpackedBytes, 0),
-    keys: () => (manifest.format === 1 ? keysInArray : keysInLines)(list.read()),
+    keys: () => (manifest.format === 1 ? keysInArray : keysInLines)(list.read),
   };
 }
 
@@ -132,7 +132,8 @@ async function manifestIn(part: StoredPart | undefined): Promise<Manifest | unde
 const damagedKeys = (): LabError =>
   new LabError("the backup's list of keys is damaged; use another file");
 
-export async function* keysInLines(input: Readable): AsyncGenerator<EtcdKey> {
+export async function* keysInLines(open: () => Readable): AsyncGenerator<EtcdKey> {
+  const input = open();
   try {
     for await (const line of createInterface({ input })) {
       const key = EtcdKey.safeParse(parseJsonOrUndefined(line)).data;
@@ -144,8 +145,8 @@ export async function* keysInLines(input: Readable): AsyncGenerator<EtcdKey> {
   }
 }
 
-async function* keysInArray(input: Readable): AsyncGenerator<EtcdKey> {
-  const keys = z.array(EtcdKey).safeParse(parseJsonOrUndefined(await text(input))).data;
+async function* keysInArray(open: () => Readable): AsyncGenerator<EtcdKey> {
+  const keys = z.array(EtcdKey).safeParse(parseJsonOrUndefined(await text(open()))).data;
   if (!keys) throw damagedKeys();
   yield* keys.sort(compareNames);
 }

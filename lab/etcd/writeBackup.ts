@@ -48,7 +48,7 @@ export async function writeBackup<T>(
     const result = await write({
       keepKeys: (keys) => keepKeys(keysFile, keys),
       pack(about, { digest, bytes }, parts) {
-        const list = { name: KEY_LINES, bytes, chunks: createReadStream(keysFile) };
+        const list = { name: KEY_LINES, bytes, chunks: chunksOf(keysFile) };
         return packArchive(archive, { ...about, keys: digest }, [...parts, list]);
       },
     });
@@ -63,6 +63,11 @@ export async function writeBackup<T>(
   } finally {
     folder.remove();
   }
+}
+
+/** Opens the file at the first read, because a stream without a reader throws its error uncaught. */
+async function* chunksOf(file: string): AsyncGenerator<Buffer> {
+  yield* createReadStream(file);
 }
 
 /** A write for each key would take ten times as long. */
@@ -82,7 +87,11 @@ async function keepKeys(file: string, keys: SortedKeys): Promise<KeptKeys> {
     yield Buffer.from(batch);
   }
   const { sha256, bytes } = await copyWithSum(batches(), createWriteStream(file));
-  return { digest: { ...counts, sha256 }, bytes, read: () => keysInLines(createReadStream(file)) };
+  return {
+    digest: { ...counts, sha256 },
+    bytes,
+    read: () => keysInLines(() => createReadStream(file)),
+  };
 }
 
 async function copyWithSum(chunks: Part["chunks"], target: NodeJS.WritableStream): Promise<Sum> {
@@ -114,6 +123,10 @@ async function packArchive(file: string, about: About, parts: readonly Part[]): 
     return manifest;
   };
   const written = createWriteStream(file, { mode: 0o600, flush: true });
-  const [manifest] = await Promise.all([addAll(), pipeline(archive, written)]);
-  return manifest;
+  try {
+    const [manifest] = await Promise.all([addAll(), pipeline(archive, written)]);
+    return manifest;
+  } finally {
+    written.destroy();
+  }
 }

@@ -84,12 +84,19 @@ export async function streamScript<T>(
   signal?.throwIfAborted();
   const { shell, removeKeys } = await prepare();
   const child = openShell(shell);
-  const late = new AbortController();
-  const expire = () => late.abort(new TimeoutError(`no end within ${timeoutMs / 1000} s`));
+  const failure = new AbortController();
+  const expire = () => failure.abort(new TimeoutError(`no end within ${timeoutMs / 1000} s`));
   const timer = setTimeout(expire, timeoutMs);
-  const limit = AbortSignal.any(signal ? [signal, late.signal] : [late.signal]);
+  const limit = AbortSignal.any(signal ? [signal, failure.signal] : [failure.signal]);
   const stopped = once(limit, "abort").then(() => Promise.reject(limit.reason));
 
+  async function* inputChunks(): AsyncGenerator<Buffer> {
+    try {
+      yield* input ?? [];
+    } catch (error) {
+      failure.abort(error);
+    }
+  }
   const exchange = async (): Promise<{ readonly result: T } | undefined> => {
     const output = new ScriptOutput(child.stdout);
     child.stdin.write(framedScript(shell, script));
@@ -98,7 +105,7 @@ export async function streamScript<T>(
       while ((await output.line()) !== FRAME_BEGIN);
       removeKeys();
       // A script that has failed takes no more input, and tells why.
-      pipeline(input ?? [], child.stdin).catch(() => undefined);
+      pipeline(inputChunks(), child.stdin).catch(() => undefined);
       const result = await read(output);
       await output.skipRest();
       return { result };
@@ -112,8 +119,8 @@ export async function streamScript<T>(
     const ended = Promise.all([exchange(), text(child.stderr), once(child, "close")]);
     const [exchanged, stderr, [code]] = await Promise.race([stopped, ended]);
     if (code === 0 && exchanged) return exchanged.result;
-    const failure = new Error(`the script has ended early, with exit code ${code}`);
-    throw withoutNoise(shell, Object.assign(failure, { stderr, code }));
+    const earlyEnd = new Error(`the script has ended early, with exit code ${code}`);
+    throw withoutNoise(shell, Object.assign(earlyEnd, { stderr, code }));
   } finally {
     clearTimeout(timer);
     removeKeys();

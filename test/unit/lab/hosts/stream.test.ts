@@ -46,6 +46,18 @@ describe("a script whose input and output are streams", () => {
       return assert.rejects(stream(script, read, { input }), expected);
     });
 
+  it("fails with the error of its input, although the script succeeds", () => {
+    const failure = new Error("EIO");
+    async function* input() {
+      yield Buffer.from("half\n");
+      throw failure;
+    }
+    return assert.rejects(
+      stream("cat", (output) => output.line(), { input: input() }),
+      failure,
+    );
+  });
+
   it("ends with its reader's error, its time limit or its signal", async () => {
     const failure = new Error("enough");
     const waits = (output: ScriptOutput) => output.line();
