@@ -91,7 +91,8 @@ export class EtcdCluster extends pulumi.ComponentResource {
     const certificates = issueCertificates(cluster, token);
     const membership = recordMembers(cluster, token);
     const members = startMembers(cluster, token, certificates, membership);
-    const quorumStep = waitForQuorum(cluster, token, membership, members);
+    const hasHadClients = certificates?.hasHadClients ?? false;
+    const quorumStep = waitForQuorum(cluster, token, membership, members, hasHadClients);
     holdLastCopy(cluster, quorumStep.command);
 
     const afterQuorum = <T>(value: pulumi.Input<T>) =>

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { counted } from "../../components/internal/index.ts";
+import { counted, hasHadClients, type StoredResource } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { backupsIn } from "./backupFolder.ts";
 import { megabytes, type OperatedCluster, type Progress } from "./cluster.ts";
@@ -80,6 +80,12 @@ export function restoreBlockers(
   }
   return reasons;
 }
+
+/** True if the restored member must close its v2 API, which the backup may have open. */
+export const needsV2Lock = (
+  { token, servesV2 }: Pick<MemberInspection, "token" | "servesV2">,
+  state: readonly StoredResource[],
+): boolean => servesV2 && hasHadClients(state, token);
 
 const minor = (version: string): string => version.split(".").slice(0, 2).join(".");
 

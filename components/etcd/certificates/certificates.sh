@@ -18,6 +18,7 @@
 # Variables:
 #   MEMBERS                one "NAME ADDRESS" line per member
 #   CLIENTS                the names of the clients, separated by spaces; may be empty
+#   HAS_HAD_CLIENTS        only recorded, for later runs and for a restore
 #   ROTATION               a label; changing the label renews all certificates. May be empty
 #   KEEPS_CA               "yes" if a new ROTATION must not change the CA, because a member does not
 #                          trust the next CA yet (rotation.ts); may be empty

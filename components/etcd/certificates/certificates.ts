@@ -5,7 +5,8 @@ import { isLab, upCommand } from "../../internal/pulumi/commandLines.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { reportDrift } from "../../internal/pulumi/probing.ts";
 import { refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { EtcdCertificatesRecord } from "../../internal/state/records/etcd.ts";
+import { recordedState } from "../../internal/state/fromSdk.ts";
+import { EtcdCertificatesRecord, hasHadClients } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
 import { type KeyPair, readCertificates, serialsNotValidYet } from "./certificateText.ts";
 import { CLOCK_FIX, describeClockOffset, nowSec, rejectsNewCertificates } from "./clocks.ts";
@@ -25,6 +26,8 @@ export interface Certificates {
   readonly client: IssuedCertificate;
   readonly memberOf: (memberName: pulumi.Input<string>) => IssuedCertificate;
   readonly clientOf: (name: string) => IssuedCertificate;
+  /** True if a named client has, or has ever had, a certificate. */
+  readonly hasHadClients: pulumi.Output<boolean>;
 }
 
 /**
@@ -47,6 +50,9 @@ export function issueCertificates(
     ...EtcdCertificatesRecord.write(identity),
     DAYS: validity.days.apply(String),
   };
+  const clientsExist = token.apply(
+    async (known) => cluster.clients.length > 0 || hasHadClients(await recordedState(), known),
+  );
   const warned = warnOfExpiry(cluster, name, settings);
   const { stdout } = new HostScript(
     name,
@@ -58,6 +64,7 @@ export function issueCertificates(
           ...identity,
           discarded: warned.then(() => checkClocks(cluster, name, settings)),
           keepsCa: mustKeepCa(cluster, name),
+          hasHadClients: clientsExist,
         }),
       },
       identity: EtcdCertificatesRecord.variables("token"),
@@ -86,6 +93,7 @@ export function issueCertificates(
       issued(pulumi.all([all, memberName]).apply(([{ members: own }, each]) => own[each])),
     clientOf: (clientName) =>
       issued(all.apply(({ named }) => named.get(clientName) ?? notIssuedYet())),
+    hasHadClients: clientsExist,
   };
 }
 

@@ -21,13 +21,14 @@ export function waitForQuorum(
   token: pulumi.Output<string>,
   { rosterDigest, chosen }: Membership,
   members: readonly EtcdMember[],
+  hasHadClients: pulumi.Input<boolean>,
 ): HostScript {
   const { name, firstLivingMember, livingIdentities, quorumTimeoutSec, options } = cluster;
   const starts = pulumi.all(members.map(({ started }) => started));
   const repairCounts = Promise.all(members.map(({ repairs }) => repairs));
   const serials = pulumi.all(cluster.members.map(({ host }) => vmSerialOf(host)));
   const memberLines = livingIdentities.apply((all) => all.map(memberLine));
-  const locksV2 = cluster.enableV2 && cluster.clients.length > 0 ? "yes" : "no";
+  const locksV2 = pulumi.output(cluster.enableV2 && hasHadClients);
   const rerunTriggers = {
     STARTED: starts.apply((lines) => lines.join("")),
     REPAIRS: repairCounts.then((counts) => counts.join(" ")),
@@ -40,7 +41,8 @@ export function waitForQuorum(
       script: new URL("../scripts/quorum.sh", import.meta.url),
       variables: {
         NAME: firstLivingMember.memberName,
-        ...EtcdQuorumRecord.write({ token, rosterDigest, members: memberLines, locksV2 }),
+        ...EtcdQuorumRecord.write({ token, rosterDigest, members: memberLines }),
+        LOCKS_V2: locksV2.apply((locks) => (locks ? "yes" : "no")),
         SUPERVISOR: cluster.supervisor,
         ...OwnerRecord.write({ owner: cluster.owner }),
         LAB_RECOVER: labRecoverCommand(),

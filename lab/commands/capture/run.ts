@@ -5,6 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { Command, Option } from "commander";
 import { LabError } from "../../hosts/errors.ts";
 import { PATIENCE_SEC, pingAnswer, pingCommand } from "../../hosts/ping.ts";
+import { ENDING_SIGNALS } from "../../hosts/signals.ts";
 import { capture } from "../../network/capture/capture.ts";
 import type { CapturePath, Journey } from "../../network/capture/journeys.ts";
 import { pcapngWriter } from "../../network/capture/pcapng.ts";
@@ -80,7 +81,7 @@ export async function run(
   const ending = new AbortController();
   const { signal } = ending;
   const stop = () => ending.abort();
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(name, stop);
+  for (const name of ENDING_SIGNALS) process.once(name, stop);
   process.stdout.on("error", stop);
   let save: ((journey: Journey) => void) | undefined;
   const during = () => {

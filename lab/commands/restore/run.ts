@@ -1,10 +1,11 @@
 import { type Command, Option } from "commander";
-import { EtcdQuorumRecord, type StoredResource } from "../../../components/internal/index.ts";
+import type { StoredResource } from "../../../components/internal/index.ts";
 import { formatKeyCounts } from "../../etcd/keys.ts";
 import type { NetworkSource } from "../../etcd/networks.ts";
 import { restore } from "../../etcd/restore.ts";
-import { describeMemberState, type RestorePlan } from "../../etcd/restorePlan.ts";
+import { describeMemberState, needsV2Lock, type RestorePlan } from "../../etcd/restorePlan.ts";
 import { LabError } from "../../hosts/errors.ts";
+import { handlingSignals } from "../../hosts/signals.ts";
 import { askToProceed } from "../terminal/confirm.ts";
 import { withProgress } from "../terminal/statusLine.ts";
 
@@ -52,26 +53,19 @@ export async function isConfirmed(
   return !options.dryRun && (options.yes ?? askToProceed());
 }
 
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-
 /** Carries a plan out. A signal puts the former data back, and does not end the command. */
 export async function carryOutRestore(
   { cluster, backup, members }: RestorePlan,
   state: readonly StoredResource[],
   networks: NetworkSource,
 ): Promise<void> {
-  const quorum = EtcdQuorumRecord.readAll(state).find(({ token }) => token === members[0]?.token);
-  const locksV2 = quorum?.locksV2 === "yes";
   const interruption = new AbortController();
   const { signal } = interruption;
   const interrupt = () => interruption.abort(new LabError("it was interrupted"));
-  for (const name of SIGNALS) process.on(name, interrupt);
+  const locksV2 = members.some((member) => needsV2Lock(member, state));
+  const request = { hosts: cluster.members, backup, networks, locksV2, signal };
   console.log("");
-  try {
-    await withProgress(report, (progress) =>
-      restore({ hosts: cluster.members, backup, networks, locksV2, progress, signal }),
-    );
-  } finally {
-    for (const name of SIGNALS) process.off(name, interrupt);
-  }
+  await handlingSignals(interrupt, () =>
+    withProgress(report, (progress) => restore({ ...request, progress })),
+  );
 }

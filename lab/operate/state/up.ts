@@ -1,11 +1,10 @@
 import type { StoredResource } from "../../../components/internal/index.ts";
 import { INTERRUPTED } from "../../../toolchain/interruption.ts";
+import { handlingSignals } from "../../hosts/signals.ts";
 import { hostSessions } from "../../hosts/sshSessions.ts";
 import { goneHosts, withLogins } from "./logins.ts";
 import { pulumi } from "./pulumi.ts";
 import { hostsIn, isOnEngineOf, recordedResources, urnsOf } from "./stackExport.ts";
-
-const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /**
  * Runs `pulumi up --refresh`, and returns the exit code.
@@ -41,10 +40,7 @@ async function updateHosts(environment: string): Promise<number> {
     // handles the signal, so this listener must exit the process.
     if (process.listenerCount(signal) === 1) process.exit(INTERRUPTED);
   };
-  for (const signal of SIGNALS) process.on(signal, onSignal);
-  const code = await pulumi(environment, ["up"]).finally(() => {
-    for (const signal of SIGNALS) process.off(signal, onSignal);
-  });
+  const code = await handlingSignals(onSignal, () => pulumi(environment, ["up"]));
   if (code === 0 || isInterrupted || (await onUnreachedEngines(environment)).length > 0)
     return code;
   console.log("\nAll engines answer now. Updating again, with a refresh.\n");

@@ -204,6 +204,14 @@ describe("the compaction, metrics and clients of an etcd cluster below an overla
     await assertSameData(NODES, on);
   });
 
+  it("keeps closing the v2 API after the last client is removed", async () => {
+    await up({ clients: [] });
+    await on(1, `${OWN}; ${curl("/v2/auth/enable", "--request DELETE")}`);
+    await up();
+    const enabled = `curl --silent ${TLS} https://127.0.0.1:2379/v2/auth/enable`;
+    assert.deepEqual(JSON.parse(await on(1, `${OWN}; ${enabled}`)), { enabled: true });
+  });
+
   it("refuses a new tokenPrefix, also without a preview, and keeps the keys", async () => {
     const edit = { tokenPrefix: "other" };
     const entry = `dockernet:discardData etcd@${(await output("token"))?.value}`;

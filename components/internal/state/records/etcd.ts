@@ -1,5 +1,6 @@
-import { added, type Field, number, optional, text } from "../fields.ts";
+import { added, type Field, flag, number, optional, text } from "../fields.ts";
 import { defineRecord, type ValuesOf } from "../record.ts";
+import type { StoredResource } from "../resource.ts";
 import { scriptRunOf } from "../scriptRun.ts";
 import { StepIdRecord } from "./script.ts";
 import { VmRecord } from "./vm.ts";
@@ -54,8 +55,6 @@ export const EtcdQuorumRecord = defineRecord({
     /** The members that the run has seen healthy. */
     members: added(PEERS, []),
     rosterDigest: added(text("ROSTER"), undefined),
-    /** `yes` if the v2 API is closed to named clients. */
-    locksV2: added(text("LOCKS_V2"), "no"),
   },
 });
 
@@ -89,9 +88,17 @@ export const EtcdCertificatesRecord = defineRecord({
     rotation: text("ROTATION"),
     discarded: optional(text("DISCARDED")),
     keepsCa: optional(text("KEEPS_CA")),
+    hasHadClients: optional(flag("HAS_HAD_CLIENTS")),
   },
   convert: ({ discarded = "", keepsCa = "", ...settings }) => ({ ...settings, discarded, keepsCa }),
 });
+
+/**
+ * True if the cluster has ever had a named client, whose certificate stays valid after its removal.
+ * The certificates' step records that, because that step survives the loss of every host.
+ */
+export const hasHadClients = (state: readonly StoredResource[], token: string): boolean =>
+  EtcdCertificatesRecord.readAll(state).some((run) => run.token === token && run.hasHadClients);
 
 /** The step that lets an engine keep its networks in etcd. */
 export const StoreEngineRecord = defineRecord({
