@@ -1,7 +1,7 @@
 import type { Finding, StoredResource } from "../../components/internal/index.ts";
 import { agreementSteps, quotaSteps, readVerdict } from "../etcd/repairs.ts";
 import { type EtcdStorage, needsChoice } from "../hosts/etcd/room.ts";
-import { type RecordedCluster, recordedClusters } from "./recordedEtcd.ts";
+import { type RecordedCluster, recordedClusters, type StackAddress } from "./recordedEtcd.ts";
 
 export interface EtcdRepairs {
   readonly steps: readonly Finding[];
@@ -11,11 +11,11 @@ export interface EtcdRepairs {
 
 /** Plans the repairs of all etcd clusters in a state in plain text, without changing anything. */
 export async function planEtcdRepairs(
-  stack: string,
+  address: StackAddress,
   state: readonly StoredResource[],
 ): Promise<EtcdRepairs> {
   const plans = await Promise.all(
-    recordedClusters(stack, state).map(async (cluster) =>
+    recordedClusters(address, state).map(async (cluster) =>
       repairsOf(cluster, await readVerdict(cluster).catch((error: Error) => error)),
     ),
   );
@@ -31,7 +31,7 @@ export function repairsOf(cluster: RecordedCluster, found: EtcdStorage | Error):
   const { diagnose } = cluster.commands;
   if (found instanceof Error) {
     const advice = [`${subject} could not be inspected: ${found.message}`];
-    return { steps: [], advice, needsPerson: false };
+    return { steps: [], advice, needsPerson: true };
   }
   const agreement = agreementSteps(cluster, found);
   const doubts = found.unknown.length === 0 ? [] : [found.unknown.join(", and ")];

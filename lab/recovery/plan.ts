@@ -11,6 +11,7 @@ import { lostHosts } from "./lostHosts.ts";
 import { pendingSteps, surveyPending, withoutDeleted } from "./pending.ts";
 import { scriptRemovalSteps, sortPendingScripts, withPendingScripts } from "./pendingScripts.ts";
 import { projectFolder } from "./project.ts";
+import type { StackAddress } from "./recordedEtcd.ts";
 import { backendInUse, cancelRun, exportState, fullNameOf, importState, locksOf } from "./stack.ts";
 import { planSwarmLosses } from "./swarmLoss.ts";
 import { type UnrecordedRequest, unrecordedSteps } from "./unrecorded.ts";
@@ -52,7 +53,7 @@ export async function planRecovery(request: RecoveryRequest): Promise<RecoveryPl
   const plan =
     gate.unproven.length > 0
       ? planCancellation(stack, folder, gate)
-      : await planRepairs(stack, folder, gate, request);
+      : await planRepairs({ stack, backend, folder }, gate, request);
   return { stack, backend, ...plan };
 }
 
@@ -70,11 +71,11 @@ const planCancellation = (stack: string, folder: string, gate: PassedGate): Plan
 });
 
 async function planRepairs(
-  stack: string,
-  folder: string,
+  address: StackAddress,
   gate: PassedGate,
   request: RecoveryRequest,
 ): Promise<Plan> {
+  const { stack, folder } = address;
   const exported = await exportState(stack);
   const resources = exported.deployment?.resources ?? [];
   const operations = exported.deployment?.pending_operations ?? [];
@@ -113,7 +114,7 @@ async function planRepairs(
     ...lossSteps(lost, forgotten, rewrite),
   ];
   // After a loss, pulumi up must first give the cluster its members again.
-  const etcd = await planEtcdRepairs(stack, lost.length === 0 ? kept.map(inPlain) : []);
+  const etcd = await planEtcdRepairs(address, lost.length === 0 ? kept.map(inPlain) : []);
   return {
     steps: [...(steps.length === 0 ? [] : [copyStep(stack)]), ...steps, ...etcd.steps],
     advice: [

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { clientUrl, peerUrl, slownessOf } from "../../components/etcd/index.ts";
 import { loginOn, machineOf } from "../../components/host/index.ts";
 import {
+  digest,
   EtcdMemberRecord,
   LOCAL_SHELL,
   nameIn,
@@ -26,11 +27,21 @@ export interface RecordedCluster extends OperatedCluster {
   readonly token: string;
 }
 
-/** Reads the etcd clusters of a state in plain text. `stack` is `ORGANIZATION/PROJECT/STACK`. */
+/** Tells a stack from every other stack. */
+export interface StackAddress {
+  /** `ORGANIZATION/PROJECT/STACK` */
+  readonly stack: string;
+  readonly backend: string;
+  /** The folder of the Pulumi project. */
+  readonly folder: string;
+}
+
+/** Reads the etcd clusters of a state in plain text. */
 export function recordedClusters(
-  stack: string,
+  address: StackAddress,
   state: readonly StoredResource[],
 ): RecordedCluster[] {
+  const { stack } = address;
   const steps = state.filter((each) => !each.delete && EtcdMemberRecord.read(each));
   const urns = [...new Set(steps.map((step) => clusterUrnOf(step, state)))];
   return urns.map((urn) => {
@@ -45,7 +56,7 @@ export function recordedClusters(
       token: members[0]?.token ?? "",
       origin: [project, shortName, name].join("/"),
       members,
-      backupsFolder: join(ownStateFolder(), "backups", stack, encodeURIComponent(name)),
+      backupsFolder: join(backupsOfStack(address), encodeURIComponent(name)),
       commands: {
         backup: `npx dockernet backup ${options}`,
         recover: `npx dockernet recover ${options}`,
@@ -53,6 +64,14 @@ export function recordedClusters(
       },
     };
   });
+}
+
+/** Two backends may have stacks of one name, and `--keep` must not prune the other stack's backups. */
+function backupsOfStack({ stack, backend, folder }: StackAddress): string {
+  const isRelative = /^file:\/\/(?![/~])/.test(backend);
+  const id = digest(isRelative ? `${backend} in ${folder}` : backend);
+  const [organization, ...names] = stack.split("/");
+  return join(ownStateFolder(), "backups", `${organization}-${id}`, ...names);
 }
 
 function clusterUrnOf(resource: StoredResource, state: readonly StoredResource[]): string {

@@ -9,7 +9,7 @@ import { asBackupCommand, type BackupOptions, backUp } from "./run.ts";
 
 export function standaloneBackup(): Command {
   const command = new Command("backup").summary("copy a stack's etcd cluster into a file");
-  const folder = "~/.local/state/dockernet/backups/ORGANIZATION/PROJECT/STACK/CLUSTER";
+  const folder = "~/.local/state/dockernet/backups/ORGANIZATION-ID/PROJECT/STACK/CLUSTER";
   return withClusterOptions(asBackupCommand(command, folder)).action(backup);
 }
 

@@ -22,7 +22,7 @@ export const standaloneRecover = (): Command =>
         "a killed run has left: its lock, its pending operations, and the containers that it was " +
         "creating. Records the scripts that have finished on their hosts. Also compacts a full etcd, and " +
         "replaces a member whose data differs from the majority's. Shows the plan, asks, and first saves a copy of the state. Never removes a volume. " +
-        "Exit codes: 0 done, 1 the plan was not carried out or a fault needs your choice, 2 refused or failed.",
+        "Exit codes: 0 done, 1 the plan was not carried out or etcd needs your attention, 2 refused or failed.",
     )
     .option("-s, --stack <name>", "stack to recover; by default the selected stack")
     .option(

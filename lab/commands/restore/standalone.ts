@@ -6,9 +6,10 @@ import { planRestore, type RestorePlan, restoreSteps } from "../../etcd/restoreP
 import { LabError } from "../../hosts/errors.ts";
 import { describeLock, type PassedGate, passLockGate } from "../../recovery/lockGate.ts";
 import type { RecordedCluster } from "../../recovery/recordedEtcd.ts";
-import { backendInUse, locksOf } from "../../recovery/stack.ts";
+import { locksOf } from "../../recovery/stack.ts";
 import {
   type ClusterOptions,
+  type FoundCluster,
   findCluster,
   withClusterOptions,
 } from "../terminal/clusterOptions.ts";
@@ -42,8 +43,9 @@ export function standaloneRestore(): Command {
 }
 
 async function run(file: string | undefined, options: Options): Promise<number> {
-  const { stack, state, cluster } = await findCluster(options);
-  const gate = await refuseRunningUpdate(stack, cluster);
+  const found = await findCluster(options);
+  const { stack, state, cluster } = found;
+  const gate = await refuseRunningUpdate(found);
   const planned = await withProgress(report, (progress) => planRestore(cluster, file, progress));
   const plan = { ...planned, risks: [...originRisks(planned), ...planned.risks] };
   const heading = `Stack ${stack}, restore of EtcdCluster "${cluster.name}":`;
@@ -64,9 +66,9 @@ async function run(file: string | undefined, options: Options): Promise<number> 
 }
 
 /** An update would start the members that the restore has stopped. */
-async function refuseRunningUpdate(name: string, cluster: RecordedCluster): Promise<PassedGate> {
-  const backend = await backendInUse();
-  const gate = await passLockGate({ name, backend, readLocks: () => locksOf(name, backend) });
+async function refuseRunningUpdate({ stack, backend, cluster }: FoundCluster): Promise<PassedGate> {
+  const readLocks = () => locksOf(stack, backend);
+  const gate = await passLockGate({ name: stack, backend, readLocks });
   const [lock] = gate.unproven;
   if (!lock) return gate;
   throw new LabError(

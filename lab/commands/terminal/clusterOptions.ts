@@ -5,8 +5,9 @@ import {
   chosenCluster,
   type RecordedCluster,
   recordedClusters,
+  type StackAddress,
 } from "../../recovery/recordedEtcd.ts";
-import { exportState, fullNameOf } from "../../recovery/stack.ts";
+import { backendInUse, exportState, fullNameOf } from "../../recovery/stack.ts";
 
 export interface ClusterOptions {
   readonly stack?: string;
@@ -18,9 +19,7 @@ export const withClusterOptions = (command: Command): Command =>
     .option("-s, --stack <name>", "stack of the cluster; by default the selected stack")
     .option("--cluster <name>", "name of the EtcdCluster, if the stack has several");
 
-export interface FoundCluster {
-  /** `ORGANIZATION/PROJECT/STACK` */
-  readonly stack: string;
+export interface FoundCluster extends StackAddress {
   /** The stack's resources, in plain text. */
   readonly state: readonly StoredResource[];
   readonly cluster: RecordedCluster;
@@ -28,10 +27,11 @@ export interface FoundCluster {
 
 /** Finds the etcd cluster that the options name, in the Pulumi project of the current folder. */
 export async function findCluster(options: ClusterOptions): Promise<FoundCluster> {
-  projectFolder();
-  const stack = await fullNameOf(options.stack);
+  const folder = projectFolder();
+  const [stack, backend] = await Promise.all([fullNameOf(options.stack), backendInUse()]);
+  const address = { stack, backend, folder };
   const exported = await exportState(stack);
   const state = (exported.deployment?.resources ?? []).map(inPlain);
-  const cluster = chosenCluster(stack, recordedClusters(stack, state), options.cluster);
-  return { stack, state, cluster };
+  const cluster = chosenCluster(stack, recordedClusters(address, state), options.cluster);
+  return { ...address, state, cluster };
 }

@@ -52,8 +52,10 @@ export function backUpBeforeRepair(
 export async function etcdQuotaSteps(environment: string, outputs: Outputs): Promise<Finding[]> {
   if (memberSessions(environment, outputs).length === 0) return [];
   const cluster = clusterOfLab(environment, outputs);
-  // The checks report hosts that do not answer.
-  const found = await readVerdict(cluster).catch(() => undefined);
+  // The update in the plan may start the hosts, and recover looks again afterwards.
+  const found = await readVerdict(cluster).catch(({ message }: Error) =>
+    console.error(`warning: etcd could not be inspected: ${message}`),
+  );
   const steps = found ? quotaSteps(cluster, found) : [];
   return steps.map((step) => ({ ...step, what: `etcd: ${step.what}` }));
 }

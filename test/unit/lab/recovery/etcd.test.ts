@@ -13,6 +13,7 @@ import { decryptedResources } from "../../../support/released/decrypted.ts";
 import { RELEASES } from "../../../support/released/releases.ts";
 
 const STACK = "acme/shop/production";
+const ADDRESS = { stack: STACK, backend: "file://~", folder: "/home/ops/shop" };
 
 describe("the etcd cluster in a stored state", () => {
   for (const { commit } of RELEASES)
@@ -20,7 +21,7 @@ describe("the etcd cluster in a stored state", () => {
       const state = decryptedResources(commit).map(inPlain);
       const { origin, token, members } = chosenCluster(
         STACK,
-        recordedClusters(STACK, state),
+        recordedClusters(ADDRESS, state),
         undefined,
       );
       const urls = members.map(({ name, client, peer }) => `${name} ${client} ${peer}`);
@@ -28,6 +29,17 @@ describe("the etcd cluster in a stored state", () => {
       assert.match(token, /^etcd-cluster/);
       for (const line of urls) assert.match(line, /^\S*node\d (https?:..[\d.]+):2379 \1:2380$/);
     });
+
+  it("has a folder of backups for each backend, and a relative backend belongs to its project", () => {
+    const state = decryptedResources("883979ca").map(inPlain);
+    const folderFor = (backend: string, folder = ADDRESS.folder) =>
+      recordedClusters({ stack: STACK, backend, folder }, state)[0]?.backupsFolder;
+    assert.match(folderFor("s3://one") ?? "", /\/backups\/acme-\w+\/shop\/production\/etcd$/);
+    assert.notEqual(folderFor("s3://one"), folderFor("s3://two"));
+    assert.notEqual(folderFor("file://."), folderFor("file://.", "/srv/shop"));
+    for (const backend of ["s3://one", "file://~", "file:///srv/state"])
+      assert.equal(folderFor(backend), folderFor(backend, "/srv/shop"));
+  });
 
   it("must be named if the stack has several", () => {
     const clusters = ["one", "two"].map((name) => ({ name }) as RecordedCluster);
@@ -91,6 +103,8 @@ describe("the repairs of an etcd cluster", () => {
       );
     });
 
-  it("tell why no host has given a verdict", () =>
-    assert.match(repairsOf(clusterOf(3), new Error("a: timed out")).advice.join(), /a: timed out/));
+  it("tell why no host has given a verdict, which is no success", () => {
+    const { advice, needsPerson } = repairsOf(clusterOf(3), new Error("a: timed out"));
+    assert.deepEqual([/a: timed out/.test(advice.join()), needsPerson], [true, true]);
+  });
 });
