@@ -73,7 +73,7 @@ holds_quorum() {
   deadline=$(print_deadline "$ELECTION_SEC")
   until has_leader; do
     if is_past "$deadline"; then
-      drifted "it has no quorum with its peers; up waits for the quorum, or shows the cause"
+      drifted "it has no quorum with its peers on TCP port $PEER_PORT; up waits for the quorum, or shows the cause"
     fi
     sleep 0.5
   done
