@@ -5,6 +5,7 @@ import { run } from "../../../components/internal/util/run.ts";
 import { readableKey } from "../../../lab/etcd/keys.ts";
 import { readBackup } from "../../../lab/etcd/readBackup.ts";
 import { backupsFolder } from "../../../lab/operate/repair/members.ts";
+import { DUPLICATE_LABEL } from "../../../lab/verify/checks/duplicates.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { listOf, messageOf } from "../../support/assertions.ts";
 import { failures, recovers } from "../../support/environment/environment.ts";
@@ -78,6 +79,13 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
     );
     for (const text of [problems[0]?.what ?? "", recovered.stdout]) assert.match(text, /h2 is off/);
     await recovers(lab(), 180_000);
+  });
+
+  it("removes the duplicate that a check has left while the engine restarted", async () => {
+    const image = "$(docker images --quiet | head -n 1)";
+    await hosts().on("h2", `docker create --label ${DUPLICATE_LABEL} --name test12 ${image} true`);
+    assert.deepEqual(failures(await lab().verify()), []);
+    assert.equal(await hosts().on("h2", "docker ps --all --quiet --filter name=test12"), "");
   });
 
   it("uses the new SSH login from the settings for npm start, refresh and up after a host's login changes", async () => {

@@ -3,6 +3,7 @@ import { readContainers } from "../../../hosts/containers.ts";
 import { ProbeError } from "../../../hosts/probeError.ts";
 import { requireNetwork } from "../../../hosts/required.ts";
 import { inspectAsJson } from "../../../hosts/sessions.ts";
+import { DUPLICATE_LABEL, freeNameForDuplicate } from "../duplicates.ts";
 import { checkKind } from "../kind.ts";
 
 export default checkKind("duplicate", {
@@ -14,12 +15,7 @@ export default checkKind("duplicate", {
   async probe({ on, network, container, holder }, sessions) {
     const session = sessions(on);
     const { subnets } = await requireNetwork(session, network);
-    const containers = [...(await session.containers()).values()];
-    if (containers.some(({ name }) => name === container)) {
-      throw new ProbeError(
-        `${on} already has a container ${container}, so a duplicate cannot be tested`,
-      );
-    }
+    await freeNameForDuplicate(session, on, container);
     // The check creates a container with a name that is already in use on the overlay network. Any
     // image will do, because the engine must refuse to start that duplicate.
     const image = await session.runOrUndefined(["docker", "images", "--quiet", "--no-trunc"]);
@@ -39,7 +35,7 @@ export default checkKind("duplicate", {
     // duplicate by id, because another container may have the name by then. The removal comes
     // before any output, because a write would kill the script if the `lab` command has already
     // exited.
-    const script = `{ id=$(docker create --name "$0" --network "$1" --ip "$3" "$2" true); } 2>&1 || exit 0
+    const script = `{ id=$(docker create --label ${DUPLICATE_LABEL} --name "$0" --network "$1" --ip "$3" "$2" true); } 2>&1 || exit 0
       said=$(docker start "$id" 2>&1); code=$?
     docker rm --force --volumes "$id" >/dev/null; echo "$said"; echo "exit code $code"`;
     const output = await session.runOrUndefined([

@@ -1,5 +1,5 @@
-import { ProbeError } from "../../../hosts/probeError.ts";
 import { requireRunningContainer } from "../../../hosts/required.ts";
+import { DUPLICATE_LABEL, freeNameForDuplicate } from "../duplicates.ts";
 import { checkKind } from "../kind.ts";
 
 /**
@@ -23,17 +23,13 @@ export default checkKind("namesake", {
     const session = sessions(on);
     const original = await requireRunningContainer(sessions(holder), container);
     const { name: neighbour } = await requireRunningContainer(session, like);
-    if ((await session.containers()).has(container)) {
-      throw new ProbeError(
-        `${on} already has a container ${container}, so a duplicate cannot be tested`,
-      );
-    }
+    await freeNameForDuplicate(session, on, container);
     // This shell script starts a second container with the same name, and looks the name up in DNS.
     // The lookup is retried, because an engine learns the container names of other hosts with a
     // short delay. BusyBox's nslookup also prints the name server's address, but with a port, so
     // the sed pattern skips that line.
     const script = `image=$(docker inspect --format '{{.Image}}' "$2")
-      { id=$(docker create --name "$0" --network "$1" "$image" sleep 60); } 2>&1 || exit 0
+      { id=$(docker create --label ${DUPLICATE_LABEL} --name "$0" --network "$1" "$image" sleep 60); } 2>&1 || exit 0
       said=$(timeout ${JOIN_SEC} docker start "$id" 2>&1)
     code=$?
     for _ in 1 2 3 4 5 6 7 8 9 10; do
