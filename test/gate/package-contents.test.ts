@@ -138,8 +138,11 @@ describe("the npm package", function () {
     const licensed = command.match(/(?<=^\/\/ )[@a-z][a-z\d/._-]*(?=\n\/\/ $)/gm);
     assert.deepEqual(licensed?.sort(), [
       "@leichtgewicht/ip-codec",
+      "b4a",
       "commander",
       "dns-packet",
+      "events-universal",
+      "fast-fifo",
       "fast-string-truncated-width",
       "fast-string-width",
       "fastest-levenshtein",
@@ -147,6 +150,9 @@ describe("the npm package", function () {
       "p-limit",
       "p-map",
       "p-wait-for",
+      "streamx",
+      "tar-stream",
+      "text-decoder",
       "yocto-queue",
       "zod",
     ]);
