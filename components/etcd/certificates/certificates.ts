@@ -50,7 +50,7 @@ export function issueCertificates(
     ...EtcdCertificatesRecord.write(identity),
     DAYS: validity.days.apply(String),
   };
-  const clientsExist = token.apply(
+  const everHasClients = token.apply(
     async (known) => cluster.clients.length > 0 || hasHadClients(await recordedState(), known),
   );
   const warned = warnOfExpiry(cluster, name, settings);
@@ -64,7 +64,7 @@ export function issueCertificates(
           ...identity,
           discarded: warned.then(() => checkClocks(cluster, name, settings)),
           keepsCa: mustKeepCa(cluster, name),
-          hasHadClients: clientsExist,
+          hasHadClients: everHasClients,
         }),
       },
       identity: EtcdCertificatesRecord.variables("token"),
@@ -93,7 +93,7 @@ export function issueCertificates(
       issued(pulumi.all([all, memberName]).apply(([{ members: own }, each]) => own[each])),
     clientOf: (clientName) =>
       issued(all.apply(({ named }) => named.get(clientName) ?? notIssuedYet())),
-    hasHadClients: clientsExist,
+    hasHadClients: everHasClients,
   };
 }
 

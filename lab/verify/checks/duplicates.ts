@@ -1,3 +1,4 @@
+import { errorTail } from "../../../components/internal/index.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSession } from "../../hosts/session.ts";
 
@@ -17,5 +18,7 @@ export async function freeNameForDuplicate(
   if (!holder) return;
   if (!(DUPLICATE_LABEL in holder.labels))
     throw new ProbeError(`${on} already has a container ${name}, so a duplicate cannot be tested`);
-  await session.run(["docker", "rm", "--force", "--volumes", holder.id]);
+  await session.run(["docker", "rm", "--force", "--volumes", holder.id]).catch((error) => {
+    throw new ProbeError(`an earlier check's duplicate stays on ${on}: ${errorTail(error, 1)}`);
+  });
 }
