@@ -12,6 +12,7 @@ import { peersProblem, peerVariables } from "./docker/peers.ts";
 import { type DockerArchive, engineSourceProblem, engineVariables } from "./docker/source.ts";
 import { noteInstallation } from "./engine/installations.ts";
 import { type Host, HostScript } from "./HostScript.ts";
+import { type Change, harmlessLines } from "./script/change.ts";
 
 export interface DockerEngineArgs {
   /**
@@ -125,6 +126,7 @@ export class DockerEngine extends pulumi.ComponentResource {
         // When this DockerEngine moves to another host, uninstall Docker from the old host at the
         // end of the update, after the containers and networks on that host are gone.
         overlaps: true,
+        describeChange,
       },
       childOptions(opts, { parent: this }),
     );
@@ -135,4 +137,9 @@ export class DockerEngine extends pulumi.ComponentResource {
     noteInstallation(args.host, { name, resource: this, version: this.version });
     this.registerOutputs({ version: this.version });
   }
+}
+
+function describeChange(change: Change): string[] {
+  if (change.operation !== "replace") return harmlessLines(change);
+  return ["may remove Docker from the former host, if this stack has installed that engine"];
 }

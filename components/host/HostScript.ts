@@ -15,6 +15,7 @@ import type { HostScriptArgs } from "./script/args.ts";
 import { declareCommand } from "./script/command.ts";
 import { assessDrift, reportWhenRegistered } from "./script/drift.ts";
 import { outputOf, withPreviewValue } from "./script/output.ts";
+import { announceChange, plannedOperationOf } from "./script/planned.ts";
 import { describeStep } from "./script/step.ts";
 import { checkLoginOfStep, logInEarly, planLoginsOfStep } from "./script/stepLogin.ts";
 import { checkTimeLimits } from "./script/timeLimits.ts";
@@ -136,9 +137,12 @@ export class HostScript {
     const identity = declareIdentityAnchor(step, options);
     const afterAnchor = identity ? pulumi.mergeOptions(options, { dependsOn: identity }) : options;
     const command = declareCommand(step, this.repairs, checkLogin, afterAnchor);
-    const reported = reportWhenRegistered(step, assessed, command).then(() =>
-      planLoginsOfStep(step, command),
-    );
+    const reported = reportWhenRegistered(step, assessed, command).then(async () => {
+      const operation = await plannedOperationOf(step, command);
+      if (!operation) return;
+      await announceChange(step, operation, await assessed, command);
+      await planLoginsOfStep(step, operation, command);
+    });
     const printed = outputOf(step, command, reported);
     const outputs = {
       stdout: withPreviewValue(step, printed, assessed, command),

@@ -6,6 +6,7 @@ import { appendToChain, engineChainKey } from "../host/engine/dependencyChain.ts
 import { PortGuard } from "../host/guard/PortGuard.ts";
 import { type Host, HostScript } from "../host/HostScript.ts";
 import { isGone } from "../host/machines/host.ts";
+import { type Change, changedSettings, interruptionLines } from "../host/script/change.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gated, gatedExceptInPreview } from "../internal/pulumi/gated.ts";
@@ -175,6 +176,7 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
         determinedBy: ["ENDPOINT"],
         timeoutSec: WAITING_SEC,
         expected: "etcd://[A-Za-z0-9.-]+:[0-9]+",
+        describeChange,
       },
       childOptions(opts, { parent: this, dependsOn: guard }),
     );
@@ -186,6 +188,24 @@ export class ClusterStoreEngine extends pulumi.ComponentResource {
     this.store = pulumi.unsecret(script.stdout);
     this.registerOutputs({ store: this.store });
   }
+}
+
+/** The variables of engine.sh that are part of the engine's drop-in, by their arguments. */
+const RESTARTING = {
+  endpoint: ["ENDPOINT"],
+  certificates: ["CA", "CERTIFICATE", "KEY"],
+  address: ["ADDRESS"],
+  advertisePort: ["PORT"],
+  listen: ["LISTEN"],
+};
+
+function describeChange(change: Change): string[] {
+  const causes =
+    change.operation === "update"
+      ? changedSettings(change, RESTARTING)
+      : [{ text: "a new cluster store", isCertain: true }];
+  const consequence = "its containers keep running, unless daemon.json turns live-restore off";
+  return interruptionLines(change, "restart the Docker engine", causes, consequence);
 }
 
 const MISSING_PEERS =

@@ -15,15 +15,18 @@ import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { valuesAfter } from "../internal/shell/facts.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
+import { recordedState } from "../internal/state/fromSdk.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import {
   NodeNetworksRecord,
+  recordedNodesIn,
   SwarmNodeRecord,
   SwarmRoleRecord,
   SwarmRolesRecord,
 } from "../internal/state/records/swarm.ts";
 import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import { PORTS } from "../internal/util/ports.ts";
+import { describeNodeChange, describeRoleChanges } from "./cluster/changes.ts";
 import { checkAddresses, hasPlainAddresses } from "./cluster/checkAddresses.ts";
 import { checkJoin } from "./cluster/checkJoin.ts";
 import { checkPools } from "./cluster/checkPools.ts";
@@ -284,6 +287,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
           ),
           expected,
           secretOutput: member === first,
+          describeChange: (change) => describeNodeChange(change, member.nodeName),
           ...(member === first && { hasExisted: hasSurvivingManager(this, name, otherManagers) }),
         },
         afterGuards,
@@ -341,6 +345,12 @@ export class SwarmCluster extends pulumi.ComponentResource {
         },
         expected: "[0-9]+ managers, [0-9]+ nodes",
         spansHosts: true,
+        describeChange: async (change) =>
+          describeRoleChanges(
+            change,
+            recordedNodesIn(await recordedState(), name),
+            nodes.filter(isAlive),
+          ),
       },
       childOptions(opts, { parent: this }),
     );

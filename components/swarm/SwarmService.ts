@@ -15,6 +15,7 @@ import { swarmAccessOf } from "./cluster/clusterArgument.ts";
 import { declaredNodes } from "./cluster/declaredNodes.ts";
 import type { SwarmCluster } from "./SwarmCluster.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./service/args.ts";
+import { describeServiceChange } from "./service/changes.ts";
 import { refuseImageVolumes } from "./service/imageVolumes.ts";
 import { constraintFor } from "./service/nodes.ts";
 import { secretsOfService } from "./service/secrets.ts";
@@ -127,6 +128,7 @@ export class SwarmService extends pulumi.ComponentResource {
         determinedBy: [],
         masked: secretsOfService(args),
         expected: "[a-z0-9]{25}|spec [0-9]+",
+        describeChange: describeServiceChange,
       },
       childOptions(opts, { parent: this }),
     );

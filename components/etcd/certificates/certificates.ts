@@ -28,6 +28,8 @@ export interface Certificates {
   readonly clientOf: (name: string) => IssuedCertificate;
   /** True if a named client has, or has ever had, a certificate. */
   readonly hasHadClients: pulumi.Output<boolean>;
+  /** Tells whether this update replaces the certificates that the members have. */
+  readonly areRenewed: () => Promise<boolean>;
 }
 
 /**
@@ -54,19 +56,20 @@ export function issueCertificates(
     async (known) => cluster.clients.length > 0 || hasHadClients(await recordedState(), known),
   );
   const warned = warnOfExpiry(cluster, name, settings);
+  const variables = {
+    ...settings,
+    ...EtcdCertificatesRecord.write({
+      ...identity,
+      discarded: warned.then(() => checkClocks(cluster, name, settings)),
+      keepsCa: mustKeepCa(cluster, name),
+      hasHadClients: everHasClients,
+    }),
+  };
   const { stdout } = new HostScript(
     name,
     {
       script: new URL("certificates.sh", import.meta.url),
-      variables: {
-        ...settings,
-        ...EtcdCertificatesRecord.write({
-          ...identity,
-          discarded: warned.then(() => checkClocks(cluster, name, settings)),
-          keepsCa: mustKeepCa(cluster, name),
-          hasHadClients: everHasClients,
-        }),
-      },
+      variables,
       identity: EtcdCertificatesRecord.variables("token"),
       // CLIENTS is left out, so that the preview of a new client knows all other certificates.
       determinedBy: [
@@ -94,6 +97,11 @@ export function issueCertificates(
     clientOf: (clientName) =>
       issued(all.apply(({ named }) => named.get(clientName) ?? notIssuedYet())),
     hasHadClients: everHasClients,
+    async areRenewed() {
+      const last = await lastRunOf(name, { kind: "local" }, cluster.component);
+      const renewing = [...RENEWING, ...EtcdCertificatesRecord.variables("discarded")];
+      return last !== undefined && !(await variablesUnchanged(last, renewing, variables));
+    },
   };
 }
 

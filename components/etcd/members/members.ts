@@ -34,6 +34,7 @@ export function startMembers(
     recovery: roster.recovery,
     chosen,
     slowness: slownessVariable(cluster),
+    renewsCertificates: certificates?.areRenewed,
   };
   const declare = (declared: EtcdClusterMember, chosenFirst?: EtcdMember): EtcdMember => {
     const { memberName, host } = declared;

@@ -8,6 +8,7 @@ import { logWarning } from "../../internal/pulumi/log.ts";
 import { refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { EtcdRosterRecord } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
+import { describeLeavers } from "./changes.ts";
 import { planHistory } from "./history.ts";
 import { guardLastCopy } from "./lastCopy.ts";
 import { digestOfRoster, type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
@@ -53,9 +54,15 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
     "exists (yes|no|lost)|(token|asked) [^ ]+|alone [^ ]+ [^ ]+|(member|former)( [^ ]+){5}";
   const history = planHistory(cluster, token);
   const variables = EtcdRosterRecord.write({ text, defaultCompaction: history.byDefault });
+  const names = cluster.members.map(({ memberName }) => memberName);
   const { stdout } = new HostScript(
     `${name}-roster`,
-    { script: RECORD, variables, expected },
+    {
+      script: RECORD,
+      variables,
+      expected,
+      describeChange: (change) => describeLeavers(change, names),
+    },
     options,
   );
   const recorded = gated(stdout, announceRecovery(cluster, decision, stdout));

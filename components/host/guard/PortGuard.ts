@@ -13,6 +13,7 @@ import { PORTS } from "../../internal/util/ports.ts";
 import { lastRunOf } from "../access/lastRun.ts";
 import { type Host, HostScript } from "../HostScript.ts";
 import { isGone } from "../machines/host.ts";
+import { describeGuardChange } from "./changes.ts";
 import { admittedLines, nextClaimName, sendersProblem } from "./claim.ts";
 import { declaredGuards, GUARD_SCRIPT, leaversOf, refuseShutOutMembers } from "./narrowing.ts";
 import { reportResult, warnOfLastAttempt } from "./result.ts";
@@ -81,6 +82,7 @@ export class PortGuard extends pulumi.ComponentResource {
           identity: GuardRecord.variables("claimName"),
           overlaps: claim.isSuccessor,
           expected: "closed|until-reboot|open [0-9]+ .+",
+          describeChange: describeGuardChange,
         },
         childOptions(opts, { parent: this }),
       );

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Host, SshHost } from "../machines/host.ts";
+import type { DescribeChange } from "./change.ts";
 
 export interface HostScriptArgs {
   /**
@@ -114,4 +115,9 @@ export interface HostScriptArgs {
    * @internal
    */
   readonly overlaps?: boolean;
+  /**
+   * Tells a preview what the planned run restarts, replaces or removes.
+   * @internal
+   */
+  readonly describeChange?: DescribeChange;
 }

@@ -37,6 +37,8 @@ export interface Step {
    * The script's variables: those from the Pulumi program, plus built-in variables such as STEP.
    */
   readonly variables: Variables;
+  /** The part of `stdin` that follows the variables. */
+  readonly code: string;
   /** The complete script text, including variables, that the host's shell reads. */
   readonly stdin: pulumi.Output<string>;
   /**
@@ -98,6 +100,7 @@ export function describeStep(
     name,
     resourceName,
     variables,
+    code,
     stdin,
     isIdle,
     isProbed: !isIdle && hasProbe(text),

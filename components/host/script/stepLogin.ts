@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../../internal/pulumi/checked.ts";
 import { waitsForOthers } from "../../internal/pulumi/independent.ts";
 import { probesOn } from "../../internal/pulumi/probing.ts";
@@ -10,6 +10,7 @@ import { scriptLoginOf } from "../access/hostSessions.ts";
 import { planLogins } from "../access/plannedLogins.ts";
 import { providerEnvironment } from "../engine/engineShell.ts";
 import { recordedLoginOf } from "../machines/recordedLogin.ts";
+import type { Change } from "./change.ts";
 import type { Command } from "./command.ts";
 import { type DriftAssessment, isDrift } from "./drift.ts";
 import type { Step } from "./step.ts";
@@ -60,15 +61,13 @@ async function willRun(
   return !isDeepStrictEqual(declared, recorded);
 }
 
-/** Counts the logins of the step that a preview has planned for a script, if it has planned any. */
-export async function planLoginsOfStep(step: Step, command: Command): Promise<void> {
-  const { host, lastRun, whereabouts } = step;
-  if (host.kind === "local" || !connection() || !pulumi.runtime.isDryRun()) return;
-  const [urn, id, stdout, echo] = await Promise.all(
-    [command.urn, command.id, command.stdout, command.delete].map(valueIfKnown),
-  );
-  // The provider echoes the inputs, unless `--target` skips the step.
-  if (stdout !== undefined || echo === undefined) return;
-  const runsDown = id === undefined && (await lastRun) && (await whereabouts) === "here";
-  await planLogins(host, String(urn), runsDown ? 2 : 1);
+/** Counts the logins of the operation that a preview has planned for a script. */
+export async function planLoginsOfStep(
+  { host, whereabouts }: Step,
+  operation: Change["operation"],
+  command: Command,
+): Promise<void> {
+  if (host.kind === "local") return;
+  const runsDown = operation === "replace" && (await whereabouts) === "here";
+  await planLogins(host, String(await valueIfKnown(command.urn)), runsDown ? 2 : 1);
 }

@@ -50,6 +50,9 @@ export function scriptRunOf(resource: StoredResource): ScriptRun {
 export const hasText = (run: StoredResource | undefined, text: string | undefined): boolean =>
   run !== undefined && scriptOf(run) === text;
 
+export const hasCode = (run: StoredResource, code: string): boolean =>
+  scriptOf(run)?.endsWith(`\n${code}`) === true;
+
 /** A variable that the run lacks counts as empty, because a later release may have added it. */
 export const hasValue = (run: StoredResource, variable: string, value: string): boolean =>
   (scriptVariablesOf(run)?.[variable] ?? "") === value;

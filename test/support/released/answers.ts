@@ -196,7 +196,7 @@ function ofSwarms(state: State): Answer[] {
     ["undeclared nodes", undeclaredNodeIds(state, "swarm", [])],
     ...eachRecord("roles", state, SwarmRolesRecord, ({ clusterId, nodes, leaverIds }) => [
       clusterId,
-      nodes,
+      nodes.map(({ id, nodeName, role }) => ({ id, nodeName, role })),
       leaverIds.join(" "),
     ]),
     ...eachRecord("node", state, SwarmNodeRecord, (node) => [

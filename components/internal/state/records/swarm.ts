@@ -71,10 +71,14 @@ export interface ListedNode {
   readonly role: string;
 }
 
-/** A line of NODES ends with the node's availability and labels, which no later run reads. */
+export interface RecordedNode extends ListedNode {
+  readonly availability: string;
+}
+
+/** A line of NODES ends with the node's labels, which no later run reads. */
 const NODES: Field<
   readonly (ListedNode & { readonly settings: readonly string[] })[],
-  ListedNode[]
+  RecordedNode[]
 > = {
   variable: "NODES",
   write: (nodes) =>
@@ -82,8 +86,13 @@ const NODES: Field<
       .map(({ id, nodeName, role, settings }) => [id, nodeName, role, ...settings].join(" "))
       .join("\n"),
   read: (lines) =>
-    [...lines.matchAll(/^(\w+) (\S+) (manager|worker) /gm)].map(
-      ([, id = "", nodeName = "", role = ""]) => ({ id, nodeName, role }),
+    [...lines.matchAll(/^(\w+) (\S+) (manager|worker) (\w+)/gm)].map(
+      ([, id = "", nodeName = "", role = "", availability = ""]) => ({
+        id,
+        nodeName,
+        role,
+        availability,
+      }),
     ),
 };
 
@@ -131,14 +140,16 @@ export const SwarmServiceRecord = defineRecord({
 });
 export type SwarmServiceRecord = ValuesOf<typeof SwarmServiceRecord>;
 
+/** Returns the nodes of a swarm's last update, or none if several swarms have that name. */
+export function recordedNodesIn(state: readonly StoredResource[], swarm: string): RecordedNode[] {
+  const [roles, ...namesakes] = state.filter((each) => stepNameOf(each) === `${swarm}-roles`);
+  return namesakes.length > 0 ? [] : (SwarmRolesRecord.read(roles)?.nodes ?? []);
+}
+
 /** Returns the nodes of the last update that are not among the nodes `staying`. */
-export function swarmLeaversIn(
+export const swarmLeaversIn = (
   state: readonly StoredResource[],
   swarm: string,
   staying: readonly string[],
-): ListedNode[] {
-  const [roles, ...namesakes] = state.filter((each) => stepNameOf(each) === `${swarm}-roles`);
-  if (namesakes.length > 0) return [];
-  const nodes = SwarmRolesRecord.read(roles)?.nodes ?? [];
-  return nodes.filter(({ nodeName }) => !staying.includes(nodeName));
-}
+): ListedNode[] =>
+  recordedNodesIn(state, swarm).filter(({ nodeName }) => !staying.includes(nodeName));

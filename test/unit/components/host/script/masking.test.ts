@@ -34,6 +34,7 @@ describe("masking secrets in a drift probe's message", () => {
       lastRun: Promise.resolve(
         runOf(stdin, "<dockernet:1>\ntoken 0123456789abcdef\n</dockernet:1>"),
       ),
+      code: "",
       stdin: pulumi.output(stdin),
       isProbed: true,
       hasExisted: Promise.resolve(false),
