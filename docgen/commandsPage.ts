@@ -33,9 +33,6 @@ An environment is a Pulumi stack with [settings](../guides/environments.md).
 
 It creates, repairs and destroys the same things. When the labs' topology changes, a preview ends with each host's networks, containers and ports.
 
-An \`up\` prints the outputs \`checks\` and \`topology\`, which have hundreds of lines, even below an error. Set
-[\`dockernet:shortOutputs\`](settings.md) to leave them out; the \`up\` that removes them prints them one last time. \`npx pulumi\` prints only the URLs in any case.
-
 \`npx pulumi\` selects the [set-up](../guides/setup.md)'s CLI, and the environment's [backend and passphrase](../guides/environments.md#where-the-state-is).
 It also adds these checks, which must run before Pulumi starts the program, or in commands that start no program:
 

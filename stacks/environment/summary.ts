@@ -17,8 +17,6 @@ export interface Display {
 
 type Summarized = Pick<Outputs, "urls" | "notes" | "topology">;
 
-const HINT = "To keep hundreds of lines out of the outputs, set dockernet:shortOutputs to true";
-
 /** Logs the run's summary when the preview or the update has succeeded. */
 export async function showSummary(outputs: Summarized, isShort: boolean): Promise<void> {
   if (!wantsSummary()) return;
@@ -42,7 +40,6 @@ export function summaryOf(
   { isPreview, isHidden, isShort }: Display,
 ): string[] {
   const lines: string[] = [];
-  if (!isHidden && !isShort) lines.push(HINT);
   if (isPreview) {
     // A failed first update records a topology that was never built.
     const built = stackOutputs(state) && lastOutputs(state)?.topology;

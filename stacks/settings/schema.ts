@@ -63,7 +63,7 @@ export const Settings = z.strictObject({
     .describe("Whether overlays between public addresses may send their traffic unencrypted"),
   shortOutputs: z
     .boolean(expected("true or false"))
-    .default(false)
+    .default(true)
     .describe(
       "Whether the stack's outputs leave out `checks`, `topology` and `hosts`, which `lab` reads from the state. " +
         "An update then prints `notes` as a message, in full",

@@ -110,7 +110,6 @@ describe("the app lab on two bare hosts, run by two users who have no local Dock
     first.settle(name, settings());
     const printed = await first.runs(`npm start -- ${name}`);
     assert.match(printed, /node1.*Docker is not installed yet/);
-    assert.doesNotMatch(printed, /shortOutputs/);
     assert.equal(/^app-proxy +(\S+)$/m.exec(printed)?.[1], url);
     assert.deepEqual([await visit(url), await visit(url)], [1, 2]);
     assert.equal(await hosts.on("h2", "docker volume ls --quiet"), "shop_hits");

@@ -21,7 +21,7 @@ describe("stack outputs that are unknown during a preview", function () {
   };
 
   before(async () => {
-    lab = await makeEnvironment({ labs });
+    lab = await makeEnvironment({ labs, shortOutputs: false });
   });
   after(() => lab.remove());
 
@@ -45,13 +45,13 @@ describe("stack outputs that are unknown during a preview", function () {
     });
   }
 
-  it("are only the URLs with shortOutputs, and return without the setting, while lab keeps its copy", async () => {
-    lab.settle({ labs, shortOutputs: true });
+  it("are only the URLs by default, and return with shortOutputs: false, while lab keeps its copy", async () => {
+    lab.settle({ labs });
     assert.ok(linesOf(await plainPulumi(lab, ["preview"])).length <= 15);
     await upWithPlan();
     assert.deepEqual(await stackOutputs(lab), { urls: outputs.urls });
     assert.deepEqual(await lab.outputs(), outputs);
-    lab.settle({ labs });
+    lab.settle({ labs, shortOutputs: false });
     await upWithPlan();
     assert.deepEqual(await stackOutputs(lab), outputs);
   });

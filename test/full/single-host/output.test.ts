@@ -41,6 +41,5 @@ describe("the output of the Pulumi CLI", function () {
       urls.length > 0 && urls.every((url) => printed.split("Diagnostics:").at(-1)?.includes(url)),
       printed,
     );
-    assert.ok(JSON.parse(await pulumi("stack", "output", "checks", "--json")).length > 0);
   });
 });

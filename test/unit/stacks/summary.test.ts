@@ -94,11 +94,4 @@ describe("the summary of a run", () => {
       assert.deepEqual(lines, [`web: ${urls.web}`, ...notes]);
     }
   });
-
-  it("names the setting in one line if the long outputs are printed", () => {
-    for (const isPreview of [true, false]) {
-      const lines = summary([STACK, record(topology)], { isPreview, isShort: false });
-      assert.deepEqual([lines.length, linesWith(lines, "dockernet:shortOutputs")], [1, 1]);
-    }
-  });
 });
