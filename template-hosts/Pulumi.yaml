@@ -1,6 +1,9 @@
 name: ${PROJECT}
 description: ${DESCRIPTION}
-runtime: nodejs
+runtime:
+  name: nodejs
+  options:
+    packagemanager: npm
 template:
   displayName: Application on two hosts
   description: nginx, a web service and PostgreSQL from a Compose file, on two hosts that have only SSH

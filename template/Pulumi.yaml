@@ -1,6 +1,9 @@
 name: ${PROJECT}
 description: ${DESCRIPTION}
-runtime: nodejs
+runtime:
+  name: nodejs
+  options:
+    packagemanager: npm
 template:
   displayName: Hit counter
   description: A web application on Docker that counts its visits in redis

@@ -19,6 +19,7 @@ import {
   type StoredResource,
 } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
+import { programFolder } from "./project.ts";
 import { keepingEdges, referenceTo } from "./state.ts";
 import { stepFor } from "./step.ts";
 
@@ -96,7 +97,7 @@ export function describeRecording({ toRecord, toRerun }: PendingScripts): string
   return parts;
 }
 
-export const scriptRemovalSteps = ({ toRemove }: PendingScripts): Finding[] =>
+export const scriptRemovalSteps = ({ toRemove }: PendingScripts, project: string): Finding[] =>
   stepFor(toRemove, {
     id: "unrecorded-script",
     what: `an interrupted run may have created ${namesOf(toRemove)}, which the stack has since given up`,
@@ -104,8 +105,8 @@ export const scriptRemovalSteps = ({ toRemove }: PendingScripts): Finding[] =>
     fix: "runs down of each such script that has finished on its host",
     repair: async () => {
       for (const script of toRemove) {
-        if ((await outputOnHost(script)) === undefined) continue;
-        await runRecordedVerb(inPlain(script), "down");
+        if ((await outputOnHost(script, project)) === undefined) continue;
+        await runRecordedVerb(inPlain(script), "down", programFolder(project));
       }
     },
   });
@@ -122,10 +123,13 @@ const refuseUnasked: OnFailure = (name, reason) => {
 
 async function outputOnHost(
   script: StoredResource,
+  project: string,
   onFailure: OnFailure = refuseUnasked,
 ): Promise<string | undefined> {
   const name = nameIn(script.urn);
-  const stdout = await unrecordedOutputOf(inPlain(script)).catch((error: Error) => error);
+  const stdout = await unrecordedOutputOf(inPlain(script), programFolder(project)).catch(
+    (error: Error) => error,
+  );
   if (stdout instanceof Error) {
     onFailure(name, errorTail(stdout, 1));
     return undefined;
@@ -139,13 +143,14 @@ async function outputOnHost(
 export async function withPendingScripts(
   { toRecord, toRerun }: PendingScripts,
   resources: readonly StoredResource[],
+  project: string,
   onFailure?: OnFailure,
 ): Promise<StoredResource[]> {
   let all = withRerunMarks(resources, toRerun);
   for (const script of toRecord) {
     // Several interrupted runs may have left the same creation pending.
     if (all.some((each) => isSameRun(each, script))) continue;
-    const stdout = await outputOnHost(script, onFailure);
+    const stdout = await outputOnHost(script, project, onFailure);
     if (stdout !== undefined) all = withCreated(all, script, stdout);
   }
   return all;

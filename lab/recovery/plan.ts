@@ -98,7 +98,11 @@ async function planRepairs(
     if (!isDeepStrictEqual(await exportState(stack), exported)) throw outdatedPlan();
   };
   const rewrite = async (): Promise<void> => {
-    const settled = await withPendingScripts(scripts, await withoutDeleted(operations, kept));
+    const settled = await withPendingScripts(
+      scripts,
+      await withoutDeleted(operations, kept),
+      folder,
+    );
     await refuseChangedState();
     await importState(stack, exported, settled);
   };
@@ -106,7 +110,7 @@ async function planRepairs(
   const steps = [
     ...(gate.stale.length + operations.length > 0 ? orphanStepsIn(folder) : []),
     ...pending.steps,
-    ...scriptRemovalSteps(scripts),
+    ...scriptRemovalSteps(scripts, folder),
     ...unrecorded,
     ...swarms.steps,
     ...gate.stale.map((lock) => staleLockStep(lock, () => cancelRun(stack))),

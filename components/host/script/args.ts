@@ -65,7 +65,7 @@ export interface HostScriptArgs {
   /**
    * True if the script's output is secret. Secret output is encrypted in the Pulumi state, hidden
    * while the script runs, and masked in messages once `up` has printed it. A remote host keeps the
-   * output in `/run`, readable only by the script's user.
+   * output in `/run`, or without root in `/run/lock` or `/tmp`, readable only by the script's user.
    * @default false
    */
   readonly secretOutput?: boolean;

@@ -25,23 +25,34 @@ export const receiptVariables = (
 ): Record<string, string> =>
   ReceiptRecord.format({ object: shortHash(...object), run: shortHash(...run), owner });
 
-/** Runs a verb with the text, the variables and the login that a state has for a script. */
-export function runRecordedVerb(script: StoredResource, verb: "receipt" | "down"): Promise<string> {
+/**
+ * Runs a verb with the text, the variables and the login that a state has for a script. A script of
+ * the workstation runs in `programFolder`, as it does under Pulumi.
+ */
+export function runRecordedVerb(
+  script: StoredResource,
+  verb: "receipt" | "down",
+  programFolder: string,
+): Promise<string> {
   // A running step ends within its own time limit, and then releases the lock that the verb needs.
   const { timeoutSec } = scriptRunOf(script);
   const limits = timeoutSec ? { timeoutMs: (2 * timeoutSec + 60) * 1000 } : {};
   const text = `printf '%s\\n' ${quote(textToRerun(script))} | sh -s -- ${verb}`;
-  const runIn = (shell: ScriptShell) => runScript(shell, text, limits).then(textOf);
   const machine = machineOf(script);
-  return machine ? onMachine(machine, runIn) : runIn(LOCAL_SHELL);
+  const runIn = (shell: ScriptShell, code: string) => runScript(shell, code, limits).then(textOf);
+  if (machine) return onMachine(machine, (shell) => runIn(shell, text));
+  return runIn(LOCAL_SHELL, `cd ${quote(programFolder)} && ${text}`);
 }
 
 /**
  * Waits until a script that Pulumi has not recorded has ended on its host. Returns what the script
  * would have printed, or undefined if the host has no receipt of a success.
  */
-export async function unrecordedOutputOf(script: StoredResource): Promise<string | undefined> {
-  const [verdict, ...lines] = (await runRecordedVerb(script, "receipt")).split("\n");
+export async function unrecordedOutputOf(
+  script: StoredResource,
+  programFolder: string,
+): Promise<string | undefined> {
+  const [verdict, ...lines] = (await runRecordedVerb(script, "receipt", programFolder)).split("\n");
   if (verdict === "none") return undefined;
   if (verdict !== "finished") throw new Error(`unexpected answer ${JSON.stringify(verdict)}`);
   return String(Buffer.from(lines.join("").replaceAll(" ", ""), "hex")).trimEnd();

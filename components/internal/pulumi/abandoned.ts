@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import pRetry from "p-retry";
 import { forTerminal } from "../util/controlCharacters.ts";
-import { run } from "../util/run.ts";
+import { errorTail, run } from "../util/run.ts";
 import { nameIn, typeIn, typesIn } from "../util/urn.ts";
 import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
+import { logWarning } from "./log.ts";
 import { connection, hasMetWrite, isStartedByCli, perRun, refusal } from "./sdk.ts";
 
 // Pulumi only warns of a creation that an interrupted run has left pending. If the program no
@@ -20,7 +21,7 @@ const EXPORT_ATTEMPTS = 3;
 export const keyOf = (type: string, name: string): string => `${type}::${name}`;
 
 /**
- * Fails the run at its end, if the program has not declared a resource whose creation is pending.
+ * Fails an update at its end, if the program has not declared a resource whose creation is pending.
  * Each of dockernet's resources must have or inherit the returned transformation, which notes the
  * declaration. A stack transformation would miss the children of a component that exists already.
  */
@@ -40,7 +41,9 @@ async function refuseAbandonedCreations(declared: ReadonlySet<string>): Promise<
   if (operations.length === 0) return;
   process.once("beforeExit", () => {
     const names = abandonedCreations(operations, declared);
-    if (names.length > 0 && !pulumi.log.hasErrors()) throw refusal(messageFor(names));
+    if (names.length === 0 || pulumi.log.hasErrors()) return;
+    if (!pulumi.runtime.isDryRun()) throw refusal(refusalFor(names));
+    void logWarning(warningFor(names));
   });
 }
 
@@ -61,20 +64,30 @@ export function abandonedCreations(
   return [...new Set(urns.map(nameIn))];
 }
 
-const messageFor = (names: readonly string[]): string =>
+/** A preview takes no lock, so the creations may be those of a colleague's running update. */
+const warningFor = (names: readonly string[]): string =>
+  forTerminal(
+    `an update may be running: the creation of ${names.join(", ")} is pending, and this program ` +
+      "does not declare it. Preview again after that update. If no update is running, the next up names the fix",
+  );
+
+const refusalFor = (names: readonly string[]): string =>
   forTerminal(
     `an interrupted run may have created ${names.join(", ")}, which the program no longer declares. ` +
       `So that nothing stays behind, first run: ${labRecoverCommand() || recoverCommand()}`,
   );
 
 /**
- * No call of the SDK returns pending operations. If the CLI cannot be asked either, Pulumi's own
- * warning has to do.
+ * No call of the SDK returns pending operations. If the CLI cannot be asked either, the run goes on,
+ * because Pulumi itself warns of a pending creation.
  */
 async function readPendingOperations(): Promise<readonly PendingOperation[]> {
   const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
   const args = ["stack", "export", "--stack", stack, "--non-interactive"];
-  const options = { input: "", timeoutMs: EXPORT_MS, env: { PULUMI_SKIP_UPDATE_CHECK: "true" } };
+  // With `main` in Pulumi.yaml the program runs in another folder, where `file://.` is another backend.
+  const cwd = pulumi.getRootDirectory() || undefined;
+  const env = { PULUMI_SKIP_UPDATE_CHECK: "true" };
+  const options = { input: "", timeoutMs: EXPORT_MS, cwd, env };
   try {
     const exported = await pRetry(() => run("pulumi", args, options), {
       shouldRetry: ({ error }) => hasMetWrite(error),
@@ -84,7 +97,10 @@ async function readPendingOperations(): Promise<readonly PendingOperation[]> {
     });
     return JSON.parse(exported).deployment?.pending_operations ?? [];
   } catch (error) {
-    await pulumi.log.debug(`cannot read the pending operations: ${error}`);
+    const reason = errorTail(error as Error, 1);
+    await logWarning(
+      `cannot look for objects of an interrupted run: pulumi stack export: ${reason}`,
+    );
     return [];
   }
 }

@@ -51,5 +51,6 @@ down() {
 
 owned() {
   print_folder /run
-  if [ "${XDG_RUNTIME_DIR:-/run}" != /run ]; then print_folder "$XDG_RUNTIME_DIR"; fi
+  print_folder /run/lock
+  print_folder /tmp
 }

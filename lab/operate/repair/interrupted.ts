@@ -4,6 +4,7 @@ import {
   nameOf,
   type StoredResource,
 } from "../../../components/internal/index.ts";
+import { PROJECT } from "../../../toolchain/environment.ts";
 import { sortPendingScripts, withPendingScripts } from "../../recovery/pendingScripts.ts";
 import { exportState, importState } from "../../recovery/stack.ts";
 import { step } from "../../recovery/step.ts";
@@ -101,7 +102,7 @@ async function recordFinishedScripts(environment: string): Promise<void> {
   const resources = exported.deployment?.resources ?? [];
   const scripts = sortPendingScripts(exported.deployment?.pending_operations ?? [], resources, []);
   if (scripts.toRecord.length + scripts.toRerun.length === 0) return;
-  const recorded = await withPendingScripts(scripts, resources, (name, reason) =>
+  const recorded = await withPendingScripts(scripts, resources, PROJECT, (name, reason) =>
     console.log(
       `${name} stays unrecorded, and npx lab sweep finds what that script has left: ${reason}`,
     ),

@@ -2,7 +2,16 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import {
   runRecordedVerb,
@@ -12,6 +21,7 @@ import { withVerbs } from "../../../../../components/host/script/verbs.ts";
 import { unframed } from "../../../../../components/internal/shell/frame.ts";
 import { assignments, readScript } from "../../../../../components/internal/shell/scriptText.ts";
 import { eventually } from "../../../../support/assertions.ts";
+import { scratchFolder } from "../../../../support/workshop.ts";
 import { fakePrograms } from "../../../fakes.ts";
 
 const CODE = `check() { [ ! -e "$AT/refused" ]; }
@@ -27,20 +37,16 @@ down() { [ ! -e "$AT/stuck" ]; rm -f "$AT/object"; }`;
 const SWEEP = new URL("../../../../../lab/operate/orphans/receipts.sh", import.meta.url);
 
 describe("a script whose run Pulumi has not recorded", () => {
-  const { XDG_RUNTIME_DIR } = process.env;
   let fakes: ReturnType<typeof fakePrograms>;
   let id: string;
   beforeEach(() => {
     fakes = fakePrograms();
     id = randomBytes(8).toString("hex");
     writeFileSync(at("script.sh"), CODE);
-    process.env.XDG_RUNTIME_DIR = fakes.folder;
   });
   afterEach(() => {
     rmSync(at("stuck"), { force: true });
     verb("down");
-    if (XDG_RUNTIME_DIR === undefined) delete process.env.XDG_RUNTIME_DIR;
-    else process.env.XDG_RUNTIME_DIR = XDG_RUNTIME_DIR;
   });
 
   const at = (name: string) => join(fakes.folder, name);
@@ -56,12 +62,13 @@ describe("a script whose run Pulumi has not recorded", () => {
     return `${assignments({ ...variables, ...receipt })}\n${code}`;
   };
   const verb = (name: string, ...values: Parameters<typeof textOf>) =>
-    fakes.sh(textOf(...values), { verb: name, env: { XDG_RUNTIME_DIR: fakes.folder } });
+    fakes.sh(textOf(...values), { verb: name });
   const pending = (text?: string) => ({
     urn: "urn:pulumi:a::b::command:local:Command::thing",
     type: "command:local:Command",
     outputs: { stdin: textOf(text) },
   });
+  const outputOf = (text?: string, folder = ".") => unrecordedOutputOf(pending(text), folder);
   const hasDrifted = (text?: string) => verb("holds", text).stderr.includes(" drifted ");
 
   it("keeps its object if nobody listens, and the receipt waits for the output", async () => {
@@ -71,7 +78,7 @@ describe("a script whose run Pulumi has not recorded", () => {
     await eventually(() => assert.ok(existsSync(at("object"))), 5000, 10);
     child.stdout.destroy();
     child.stderr.destroy();
-    const output = unrecordedOutputOf(pending());
+    const output = outputOf();
     rmSync(at("wait"));
     await once(child, "exit");
     assert.equal(unframed(await output), "made one");
@@ -79,17 +86,17 @@ describe("a script whose run Pulumi has not recorded", () => {
   });
 
   it("has no receipt before its run, after a refusal, an undo or a down, or for other variables", async () => {
-    const outputs = [await unrecordedOutputOf(pending())];
+    const outputs = [await outputOf()];
     for (const obstacle of ["refused", "broken"]) {
       put(obstacle);
       assert.equal(verb("up").status, 1);
-      outputs.push(await unrecordedOutputOf(pending()));
+      outputs.push(await outputOf());
       rmSync(at(obstacle));
     }
     assert.equal(verb("up").status, 0);
-    outputs.push(await unrecordedOutputOf(pending("two")));
-    await runRecordedVerb(pending(), "down");
-    outputs.push(await unrecordedOutputOf(pending()));
+    outputs.push(await outputOf("two"));
+    await runRecordedVerb(pending(), "down", ".");
+    outputs.push(await outputOf());
     assert.deepEqual(outputs, Array(5).fill(undefined));
     assert.equal(existsSync(at("object")), false);
   });
@@ -99,21 +106,50 @@ describe("a script whose run Pulumi has not recorded", () => {
     put("broken");
     assert.equal(verb("up").status, 1);
     assert.ok(existsSync(at("object")));
-    assert.equal(unframed(await unrecordedOutputOf(pending())), "made one");
+    assert.equal(unframed(await outputOf()), "made one");
   });
 
   it("has a receipt of its own in each working folder", () => {
     verb("up");
-    const env = { XDG_RUNTIME_DIR: fakes.folder };
-    const elsewhere = fakes.sh(`cd ${fakes.folder}\n${textOf("two")}`, { verb: "holds", env });
+    const elsewhere = fakes.sh(`cd ${fakes.folder}\n${textOf("two")}`, { verb: "holds" });
     assert.deepEqual([hasDrifted("two"), elsewhere.stderr, elsewhere.status], [true, "", 0]);
   });
 
+  it("is found in the folder of its program, and removed there", async () => {
+    fakes.sh(`cd ${fakes.folder}\n${textOf()}`, { verb: "up" });
+    assert.equal(await outputOf(), undefined);
+    assert.equal(unframed(await outputOf("one", fakes.folder)), "made one");
+    await runRecordedVerb(pending(), "down", fakes.folder);
+    assert.equal(await outputOf("one", fakes.folder), undefined);
+  });
+
+  it("has a private receipt without root, which outlives a logout, and follows no link", () => {
+    const shared = scratchFolder();
+    const text = textOf().replace(" /run /run/lock /tmp;", ` /absent ${shared};`);
+    const run = (name: string) =>
+      fakes.sh(text, { verb: name, env: { XDG_RUNTIME_DIR: scratchFolder() } });
+    run("up");
+    const files = readdirSync(shared)
+      .sort()
+      .map((name) => join(shared, name));
+    assert.deepEqual(
+      files.map((file) => statSync(file).mode & 0o777),
+      [0o600, 0o600],
+    );
+    assert.match(run("receipt").stdout, /^finished/);
+    const result = files[1] ?? assert.fail();
+    renameSync(result, at("elsewhere"));
+    symlinkSync(at("elsewhere"), result);
+    assert.equal(run("receipt").stdout, "none\n");
+    rmSync(result);
+    run("down");
+    assert.deepEqual(readdirSync(shared), []);
+  });
+
   it("has a receipt that a sweep lists under its owner, and removes only for that owner", async () => {
-    const env = { XDG_RUNTIME_DIR: fakes.folder };
     const listed = () =>
       fakes
-        .sh(`${readScript(SWEEP)}\nowned`, { env })
+        .sh(`${readScript(SWEEP)}\nowned`)
         .stdout.split("\n")
         .filter((line) => line.endsWith(`\tp/${id}`));
     verb("up");
@@ -129,7 +165,7 @@ describe("a script whose run Pulumi has not recorded", () => {
     assert.deepEqual(listed(), [line]);
     assert.equal(sweep(`p/${id}`).status, 0);
     assert.deepEqual(listed(), []);
-    assert.equal(await unrecordedOutputOf(pending()), undefined);
+    assert.equal(await outputOf(), undefined);
   });
 
   it("is undone for an unexpected output, which the error does not repeat", () => {
