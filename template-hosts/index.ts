@@ -18,7 +18,7 @@ const sshHost = (name: string): SshHost => ({
 const hosts = { node1: sshHost("node1"), node2: sshHost("node2") };
 
 // Stacks with the same hosts share the engines and the swarm.
-const engines = Object.entries(hosts).map(([name, host]) => new DockerEngine(name, { host }));
+for (const [name, host] of Object.entries(hosts)) new DockerEngine(name, { host });
 const nodes = Object.entries(hosts).map(([nodeName, host]) => {
   const role = nodeName === "node1" ? "manager" : "worker";
   const address = config.get(`${nodeName}PrivateAddress`) || host.connection.host;
@@ -26,7 +26,7 @@ const nodes = Object.entries(hosts).map(([nodeName, host]) => {
 });
 // An overlay hides the machines in its subnet, so this range must be unused in your own networks.
 const pools = ["10.61.0.0/16"];
-const swarm = new SwarmCluster("swarm", { nodes, pools }, { dependsOn: engines });
+const swarm = new SwarmCluster("swarm", { nodes, pools });
 
 // Compose allows fewer characters in a name than Pulumi does.
 const words = `${pulumi.getProject()}-${pulumi.getStack()}`.toLowerCase().match(/[a-z0-9]+/g);

@@ -75,7 +75,7 @@ const RESTORE = readScriptWithoutComments(new URL("docker/filterRestore.sh", imp
  * message says so. If several stacks declare the engine, the last of them removes the engine.
  *
  * Containers, images and networks with the same `host` wait for this resource, and so do a
- * {@link RemoteEngine} and a later {@link SwarmCluster} with `hosts`. Any other resource that
+ * {@link RemoteEngine} and a later {@link SwarmCluster}. Any other resource that
  * uses the engine must list this resource in `dependsOn`.
  *
  * @example

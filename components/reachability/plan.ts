@@ -52,7 +52,8 @@ export async function planProbe(
   if (!connection()) return { action: "keep" };
   const [engine, last] = await Promise.all([engineOf(component), lastProbeOf(component)]);
   const isPreview = pulumi.runtime.isDryRun();
-  if (!inputs || (!engine && isPreview)) return { action: "probe later" };
+  const later = { action: "probe later", isSecret: { shell: engine?.shell.isSecret } } as const;
+  if (!inputs || (!engine && isPreview)) return later;
   if (!engine)
     throw refusal(
       "the engine's host is gone, so nothing can be probed. Remove this expectation",
@@ -66,12 +67,12 @@ export async function planProbe(
     if (asked instanceof EndProblem) {
       if (!isPreview) throw refusal(asked.message, component);
       await reportDrift(asked.message, component);
-      return { action: "probe later" };
+      return later;
     }
     const reason = `cannot read the sender and the target from the engine: ${asked.message}`;
     if (!isPreview) throw refusal(reason, component);
     await reportUnknown(reason, component);
-    return { action: last ? "keep" : "probe later" };
+    return last ? { action: "keep" } : later;
   }
 
   const script = scriptOf(asked, inputs);

@@ -1,9 +1,9 @@
 import { local } from "@pulumi/command";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../internal/pulumi/commandProvider.ts";
-import { gated, secretIf } from "../internal/pulumi/gated.ts";
+import { gated, knownLater, secretIf } from "../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../internal/pulumi/onDemand.ts";
-import { possibleUrns, unknown } from "../internal/pulumi/sdk.ts";
+import { possibleUrns } from "../internal/pulumi/sdk.ts";
 import type { EngineShell } from "../internal/shell/providerShell.ts";
 import { lastRunOfChild } from "../internal/state/fromSdk.ts";
 import { type ProbeRecord, probeRecordOf } from "../internal/state/records/probe.ts";
@@ -31,7 +31,13 @@ export type NoProbeRun =
   /** Do not rerun the probe: its last result is still valid, or the engine cannot be read. */
   | { readonly action: "keep" }
   /** The preview leaves the probe to the update, which may create or start the containers first. */
-  | { readonly action: "probe later" };
+  | { readonly action: "probe later"; readonly isSecret: SecretInputs };
+
+/** Which inputs the update will give the step as secrets. A saved plan must know that. */
+interface SecretInputs {
+  readonly shell?: boolean | undefined;
+  readonly script?: boolean | undefined;
+}
 
 /** Declares the step `NAME-probe`, which depends on the resources that `inputs` come from. */
 export function declareProbe(
@@ -48,12 +54,15 @@ export function declareProbe(
   if (plan.action === "keep")
     return new local.Command(`${name}-probe`, {}, { ...options, ...IDLE });
   if (plan.action === "probe later") {
-    const later = pulumi.output(unknown as string);
-    return new local.Command(
-      `${name}-probe`,
-      { create: later, stdin: later },
-      { ...options, ignoreChanges: ["environment", "interpreter", "logging"] },
-    );
+    const { shell, script } = plan.isSecret;
+    const later = {
+      interpreter: knownLater<string[]>(shell),
+      environment: knownLater<Record<string, string>>(shell),
+      create: knownLater<string>(),
+      stdin: gated(knownLater<string>(script), inputs),
+      logging: "none" as const,
+    };
+    return new local.Command(`${name}-probe`, later, options);
   }
   const { shell } = plan;
   const args = {

@@ -31,6 +31,7 @@ import { checkAddresses, hasPlainAddresses } from "./cluster/checkAddresses.ts";
 import { checkJoin } from "./cluster/checkJoin.ts";
 import { checkPools } from "./cluster/checkPools.ts";
 import { declaredNodes } from "./cluster/declaredNodes.ts";
+import { declareGuardsDone } from "./cluster/guardsDone.ts";
 import { leaverIdsOf } from "./cluster/leavers.ts";
 import { declareRejoin } from "./cluster/rejoin.ts";
 import { findRemovedNodes } from "./cluster/removedNodes.ts";
@@ -103,9 +104,7 @@ export interface SwarmClusterArgs {
 export interface SwarmOfHostsArgs extends Omit<SwarmClusterArgs, "nodes"> {
   /**
    * The hosts of the nodes, by the node's name. The first host is the only manager, and each node has
-   * the `privateAddress` of its host, or else its SSH address. The swarm waits for each
-   * {@link DockerEngine} that the program has declared for these hosts. For other roles or labels, use
-   * `nodes`.
+   * the `privateAddress` of its host, or else its SSH address. For other roles or labels, use `nodes`.
    */
   readonly hosts: Readonly<Record<string, SshHost>>;
 }
@@ -120,7 +119,8 @@ export const REATTACH = readScript(new URL("cluster/reattach.sh", import.meta.ur
 /**
  * A cluster of Docker engines in Swarm mode. Managers keep the swarm's services and networks in a
  * built-in Raft store, and workers only run tasks. The join token is secret, and is only ever sent
- * in a request body. An even number of managers causes a warning.
+ * in a request body. An even number of managers causes a warning. Each node waits for the
+ * {@link DockerEngine} that the program has declared for its host.
  *
  * A node is refused and left unchanged if its engine uses a cluster store, live-restore or the
  * firewall backend nftables, if its engine is in a swarm that this component did not create, or if
@@ -169,9 +169,11 @@ export class SwarmCluster extends pulumi.ComponentResource {
   ) {
     super("dockernet:index:SwarmCluster", name, {}, componentOptions(options));
     const nodes = nodesOf(this, args);
-    const hosts = "hosts" in args ? Object.values(args.hosts ?? {}) : [];
-    const engines = hosts.flatMap((host) => installationOn(host)?.resource ?? []);
-    const opts = pulumi.mergeOptions(options, { dependsOn: engines });
+    const enginesOf = ({ host }: SwarmNode) => [installationOn(host)?.resource ?? []].flat();
+    const opts = pulumi.mergeOptions(options, { dependsOn: nodes.flatMap(enginesOf) });
+    // If each step waited for all engines or guards, the state would grow with the square of the nodes.
+    const optionsOn = (member: SwarmNode, ...after: pulumi.Resource[]) =>
+      childOptions(options, { parent: this, dependsOn: [...enginesOf(member), ...after] });
     const { readyTimeoutSec = 60 } = args;
     checked(this, readyTimeoutSec, (seconds) => wholeNumberProblem("readyTimeoutSec", seconds));
     const validPlaces = checked(this, nodes.map(placeOf), swarmProblem);
@@ -229,23 +231,18 @@ export class SwarmCluster extends pulumi.ComponentResource {
       .filter(isAlive)
       .flatMap(addressesOf)
       .map((address) => gated(address, checkedPools.then(Boolean)));
-    // Every node waits for all guards, because the other nodes must admit a node before it joins.
-    const guards = (isGuarded ? nodes : []).map(
-      (member) =>
-        new PortGuard(
-          `${name}-guard-of-${member.nodeName}`,
-          {
-            host: member.host,
-            kind: "swarm",
-            addresses: addressesOf(member),
-            nodes: members,
-            peers: args.peers ?? [],
-            dataPort: port,
-          },
-          childOptions(opts, { parent: this }),
-        ),
-    );
-    const afterGuards = childOptions(opts, { parent: this, dependsOn: guards });
+    const guardOf = (member: SwarmNode) => {
+      const cluster = {
+        kind: "swarm",
+        nodes: members,
+        peers: args.peers ?? [],
+        dataPort: port,
+      } as const;
+      const guarded = { ...cluster, host: member.host, addresses: addressesOf(member) };
+      return new PortGuard(`${name}-guard-of-${member.nodeName}`, guarded, optionsOn(member));
+    };
+    const guards = new Map((isGuarded ? nodes : []).map((member) => [member, guardOf(member)]));
+    const afterGuards = declareGuardsDone(this, name, guards);
     const sharedVariables = {
       ...OwnerRecord.write({ owner: args.owner ?? "" }),
       PEERS: addresses.apply((known) => peerVariables(known).PEERS),
@@ -259,7 +256,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
         readyTimeoutSec,
         variables: sharedVariables,
         clusterOptions: opts,
-        stepOptions: afterGuards,
+        stepOptions: childOptions(opts, { parent: this, dependsOn: afterGuards(first) }),
       });
       return [step?.done];
     });
@@ -290,7 +287,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
           describeChange: (change) => describeNodeChange(change, member.nodeName),
           ...(member === first && { hasExisted: hasSurvivingManager(this, name, otherManagers) }),
         },
-        afterGuards,
+        optionsOn(member, ...afterGuards(member)),
       ).stdout;
     const created = node(
       first,
@@ -352,24 +349,24 @@ export class SwarmCluster extends pulumi.ComponentResource {
             nodes.filter(isAlive),
           ),
       },
-      childOptions(opts, { parent: this }),
+      optionsOn(first),
     );
     const demoted = nodes
       .filter((member) => member !== first)
       .map(
-        ({ nodeName, host, role = "worker" }) =>
+        (member) =>
           new HostScript(
-            `${name}-role-of-${nodeName}`,
+            `${name}-role-of-${member.nodeName}`,
             {
-              host,
+              host: member.host,
               script: new URL("cluster/demoted.sh", import.meta.url),
               variables: {
-                ...SwarmRoleRecord.write({ role }),
+                ...SwarmRoleRecord.write({ role: member.role ?? "worker" }),
                 REPAIRS: roles.repairs.then(String),
                 WITHIN: String(readyTimeoutSec),
               },
             },
-            childOptions(opts, { parent: this, dependsOn: [roles.command] }),
+            optionsOn(member, roles.command),
           ).stdout,
       );
 

@@ -172,6 +172,7 @@ describe("the npm package", function () {
       "@exodus/bytes",
       "fastest-levenshtein",
       "ip-address",
+      "p-limit",
       "p-retry",
       "p-wait-for",
       "pbf",

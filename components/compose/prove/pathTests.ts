@@ -38,7 +38,8 @@ export function hostPairsOf(plan: ComposePlan, names: readonly string[]): HostPa
 export class PathTests {
   private readonly surroundings: Surroundings;
   private readonly results = new Map<string, Promise<Finding[]>>();
-  private latest: Promise<unknown> = Promise.resolve();
+  /** The end of the latest test, for each host. */
+  private readonly latest = new Map<string, Promise<unknown>>();
 
   constructor(surroundings: Surroundings) {
     this.surroundings = surroundings;
@@ -62,12 +63,12 @@ export class PathTests {
     }
   }
 
-  /** The tests take turns, because the datagrams of one test would hide the losses of another. */
+  /** The tests of a host take turns, because the datagrams of one test would hide the losses of another. */
   private faultsOf(pair: HostPair, occasion: Occasion): Promise<Finding[]> {
     const key = `${pair} ${occasion}`;
     const known = this.results.get(key);
     if (known) return known;
-    const result = this.latest.then(async () => {
+    const result = Promise.all(pair.map((host) => this.latest.get(host))).then(async () => {
       // Most runs do not need the parsers of firewall rules, which are slow to load.
       const { faultsBetween } = await import("./hostPaths.ts");
       const faults = await faultsBetween(this.surroundings, pair, occasion);
@@ -75,7 +76,7 @@ export class PathTests {
       return faults;
     });
     this.results.set(key, result);
-    this.latest = Promise.allSettled([result]);
+    for (const host of pair) this.latest.set(host, Promise.allSettled([result]));
     return result;
   }
 }

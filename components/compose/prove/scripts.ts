@@ -1,9 +1,12 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
+import pLimit from "p-limit";
 import type { Engine } from "../../host/engine/engine.ts";
+import { secretIf } from "../../internal/pulumi/gated.ts";
 import { runCountOf } from "../../internal/pulumi/onDemand.ts";
-import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { perRun, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { LOCAL_SHELL, stdinShellCommand } from "../../internal/shell/hostShell.ts";
 import { assignments, LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
+import { openSharedLogin } from "../../internal/shell/sharedLogin.ts";
 import { type ProbeRecord, subjectLine } from "../../internal/state/records/probe.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { quote } from "../../internal/util/quote.ts";
@@ -56,18 +59,28 @@ interface StepScript {
   readonly last: ProbeRecord | undefined;
 }
 
+const hasSecretLogin = (engines: readonly (Engine | undefined)[]): boolean =>
+  engines.some((engine) => engine?.shell.isSecret);
+
+/** sshd allows ten sessions on a shared connection, and ssh logs in anew for each further session. */
+const PARALLEL_PROBES = 4;
+const limiter = perRun(() => pLimit(PARALLEL_PROBES));
+const inTurn = <T>(probe: () => Promise<T>): Promise<T> => limiter()(probe);
+
 /** Runs a probe step, and returns the output. Returns undefined if Pulumi skips the step. */
 export async function runProbeStep(
   component: pulumi.Resource,
   name: string,
   { engines, subject, lines, last }: StepScript,
 ): Promise<string | undefined> {
-  const isSecret = engines.some(({ shell }) => shell.isSecret);
   const shell = { ...LOCAL_SHELL, environment: {}, isSecret: false };
   const text = [subjectLine(subject), ...lines, "exit 0", ""].join("\n");
-  const script = isSecret ? pulumi.secret(text) : text;
-  const step = declareProbe(component, name, { action: "probe", shell, script, last });
-  const result = await valueIfKnown({ create: step.create, stdout: step.stdout });
+  const script = secretIf(hasSecretLogin(engines), text);
+  const result = await inTurn(async () => {
+    for (const engine of engines) await openSharedLogin(engine.shell);
+    const step = declareProbe(component, name, { action: "probe", shell, script, last });
+    return valueIfKnown({ create: step.create, stdout: step.stdout });
+  });
   // A skipped step still has the output of its last run.
   return runCountOf(result) > runCountOf(last) ? result?.stdout : undefined;
 }
@@ -82,6 +95,11 @@ export function keepProbeStep(
 }
 
 /** Lists a probe step in a preview, which sends nothing. */
-export function announceProbeStep(component: pulumi.Resource, name: string): void {
-  declareProbe(component, name, { action: "probe later" });
+export function announceProbeStep(
+  component: pulumi.Resource,
+  name: string,
+  engines: readonly (Engine | undefined)[],
+): void {
+  const isSecret = { script: hasSecretLogin(engines) };
+  declareProbe(component, name, { action: "probe later", isSecret });
 }

@@ -21,28 +21,15 @@ const isSecretNow = (value: pulumi.Input<string> | undefined): Promise<boolean> 
   pulumi.isSecret(pulumi.output(value));
 
 /** Adds the names of the secrets to a script's variables, for the probes of later runs. */
-export function withSecretNames(
-  variables: Variables,
-  secretOutput: boolean,
-  lastRun: Promise<ScriptRun | undefined>,
-): Variables {
-  const names = lastRun.then((last) => secretNamesOf(last, variables, secretOutput));
+export function withSecretNames(variables: Variables, secretOutput: boolean): Variables {
+  const names = secretNamesOf(variables, secretOutput);
   return { ...variables, ...SecretsRecord.write({ names }) };
 }
 
-async function secretNamesOf(
-  last: ScriptRun | undefined,
-  variables: Variables,
-  secretOutput: boolean,
-): Promise<string[]> {
-  const formerSecrets = last ? valuesOf(last).filter(({ wasSecret }) => wasSecret) : [];
-  const perVariable = Object.entries(variables).map(async ([name, value]) => {
-    // A preview lacks the secrecy that a value gets from a gate (gatedExceptInPreview), and must
-    // not show a change for that.
-    const former = formerSecrets.find(({ variable }) => variable === name);
-    const staysSecret = former !== undefined && (await valueIfKnown(value)) === former.value;
-    return staysSecret || (await isSecretNow(value)) ? [name] : [];
-  });
+async function secretNamesOf(variables: Variables, secretOutput: boolean): Promise<string[]> {
+  const perVariable = Object.entries(variables).map(async ([name, value]) =>
+    (await isSecretNow(value)) ? [name] : [],
+  );
   const names = (await Promise.all(perVariable)).flat();
   if (secretOutput) names.push(LAST_OUTPUT);
   return names.sort();
@@ -52,15 +39,9 @@ async function secretNamesOf(
 export function maskedTextsVariable(
   variables: Variables,
   chosen: HostScriptArgs["masked"],
-  lastRun: Promise<ScriptRun | undefined>,
 ): Variables {
-  const texts = lastRun.then(async (last) => {
-    const wanted = (await chosen) ?? (await partsOfSecrets(variables));
-    // As in secretNamesOf, a text stays masked while a variable has the text.
-    const values = (await valueIfKnown(Object.values(variables))) ?? [];
-    const former = MaskedRecord.read(last)?.texts ?? [];
-    const kept = former.filter((text) => values.some((value) => String(value).includes(text)));
-    const lines = [...wanted, ...kept].flatMap((text) => text.split(/[\n\0]/)).filter(Boolean);
+  const texts = Promise.resolve(chosen ?? partsOfSecrets(variables)).then((wanted) => {
+    const lines = wanted.flatMap((text) => text.split(/[\n\0]/)).filter(Boolean);
     return secretIf(lines.length > 0, [...new Set(lines)].sort());
   });
   return MaskedRecord.write({ texts: pulumi.output(texts) });

@@ -76,8 +76,8 @@ export function describeStep(
   // because they come from a step with a secret.
   const masked = args.masked ?? (isOwnScript(script) ? [] : undefined);
   const variables = {
-    ...withSecretNames(checkedVariables(name, given, parent), args.secretOutput === true, lastRun),
-    ...maskedTextsVariable(given, masked, lastRun),
+    ...withSecretNames(checkedVariables(name, given, parent), args.secretOutput === true),
+    ...maskedTextsVariable(given, masked),
   };
   const preamble = host.kind === "local" ? LOCAL_PREAMBLE : "";
   const code = `${preamble}${withVerbs(text)}`;

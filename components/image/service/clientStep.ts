@@ -1,8 +1,9 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions, ensureCommandProvider } from "../../internal/pulumi/commandProvider.ts";
+import { knownLater } from "../../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
-import { possibleUrns, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 
 /** A step of a `ServiceImage` that runs a Node.js program before the provider gets the image. */
@@ -36,14 +37,19 @@ export async function clientStep(
       if (last) declare({}, IDLE);
     },
     async run(order) {
-      const isPreview = pulumi.runtime.isDryRun();
+      const create = `${suffix} ${runCountOf(last) + 1}`;
+      if (pulumi.runtime.isDryRun()) {
+        // Another workstation may apply the plan, with other paths.
+        declare({ interpreter: knownLater(), create, logging: "none", stdin: knownLater(true) });
+        return {};
+      }
       const { stdout, stderr } = declare({
         interpreter: [process.execPath, client],
-        create: `${suffix} ${runCountOf(last) + 1}`,
+        create,
         logging: "none",
-        stdin: isPreview ? pulumi.output(unknown as string) : pulumi.secret(JSON.stringify(order)),
+        stdin: pulumi.secret(JSON.stringify(order)),
       });
-      return isPreview ? {} : ((await valueIfKnown({ stdout, stderr })) ?? {});
+      return (await valueIfKnown({ stdout, stderr })) ?? {};
     },
   };
 }

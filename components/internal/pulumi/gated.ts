@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { valueIfKnown, valueWithUnknowns } from "./sdk.ts";
+import { evenIfUnknown, unknown, valueWithUnknowns } from "./sdk.ts";
 
 /**
  * Returns `value` as an output that becomes known only once `gate` is known. A typical gate is the
@@ -14,13 +14,16 @@ export const gated = <T>(value: pulumi.Input<T>, gate: pulumi.Input<unknown>): p
  * value that does not change with the gate, and never for an address, because a provider would
  * connect to the address during the preview.
  *
- * In a preview the value still waits until Pulumi has planned the gate's resource, because that is
- * when Pulumi works out which other resources a replacement of the gate affects.
+ * A saved plan needs the same dependencies and the same secrecy in the preview as in the update. So
+ * the value always depends on the gate, and never takes the gate's secrecy, which a preview may lack.
  */
-export const gatedExceptInPreview = <T>(
+export function gatedExceptInPreview<T>(
   value: pulumi.Input<T>,
   gate: pulumi.Input<unknown>,
-): pulumi.Output<T> => gated(value, pulumi.runtime.isDryRun() ? valueIfKnown(gate) : gate);
+): pulumi.Output<T> {
+  const order = pulumi.unsecret(pulumi.output(gate));
+  return gated(value, pulumi.runtime.isDryRun() ? evenIfUnknown(order) : order);
+}
 
 /**
  * Returns an output that waits for `value`, and is as secret and as known, but that makes no
@@ -44,3 +47,7 @@ export function withoutDependencies<T>(value: pulumi.Input<T>): pulumi.Output<T>
 
 export const secretIf = <T>(isSecret: boolean | undefined, value: T): pulumi.Input<T> =>
   isSecret ? (pulumi.secret(value) as pulumi.Input<T>) : value;
+
+/** Stands in a preview for an input that only the update has. A saved plan compares the secrecy. */
+export const knownLater = <T>(isSecret = false): pulumi.Output<T> =>
+  pulumi.output(secretIf(isSecret, unknown)) as pulumi.Output<T>;

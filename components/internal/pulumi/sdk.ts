@@ -65,6 +65,12 @@ export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | unde
   return isKnown ? value : undefined;
 }
 
+/** Returns a known output that waits for `output`, and has its dependencies and its secrecy. */
+export function evenIfUnknown(output: pulumi.Output<unknown>): pulumi.Output<true> {
+  type Apply = (change: () => true, runWithUnknowns: true) => pulumi.Output<true>;
+  return internal<Apply>(output, "apply").call(output, () => true, true);
+}
+
 /**
  * Makes Pulumi print only the message of an error that is thrown inside an output. Otherwise
  * Pulumi's SDK would add "error serializing property" to the message, once for each dependent

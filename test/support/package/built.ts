@@ -14,6 +14,7 @@ const BESIDE = [
   "@types",
   "fastest-levenshtein",
   "ip-address",
+  "p-limit",
   "p-retry",
   "p-wait-for",
   "pbf",

@@ -47,7 +47,8 @@ export async function checkConnection(
   if (pulumi.runtime.isDryRun()) {
     const willRun =
       isStarted || !last || (await hasDrifted(component, outcomes, expectation, last));
-    if (willRun) announceProbeStep(component, step);
+    const engines = [from, to].map((end) => outcomes.get(end)?.[0]?.engine);
+    if (willRun) announceProbeStep(component, step, engines);
     else keepProbeStep(component, step, last);
     return undefined;
   }

@@ -47,20 +47,20 @@ export async function proveOverlay(
   if (hosts.length < 2) return keep();
   const hostKeys = hosts.map((host) => sshHostNamed(args, host).connection.hostKey);
   const known = await valueIfKnown({ id, hosts, hostKeys });
-  if (!known?.id) return isPreview ? announceProbeStep(component, step) : keep();
+  const engines = await Promise.all(hosts.map((host) => engineOn(surroundings, host)));
+  const announce = (): void => announceProbeStep(component, step, engines);
+  if (!known?.id) return isPreview ? announce() : keep();
   const subject = digest(known);
   const hasCarried = pairResultsIn(last?.output ?? "", hosts).every(
     ({ fate }) => fate === "carried",
   );
   if (last?.subject === subject && hasCarried) return keep();
 
-  const engines = await Promise.all(hosts.map((host) => engineOn(surroundings, host)));
-  if (!engines.every((engine) => engine !== undefined))
-    return isPreview ? announceProbeStep(component, step) : keep();
+  if (!engines.every((engine) => engine !== undefined)) return isPreview ? announce() : keep();
   // The review has already reported an engine that does not answer.
   const uses = engines.map((engine) => isInUse(engine, known.id).catch(() => isPreview));
   if ((await Promise.all(uses)).every(Boolean)) return keep();
-  if (isPreview) return announceProbeStep(component, step);
+  if (isPreview) return announce();
 
   const fail = (reason: string): Promise<void> =>
     failInStep(component, step, `${network.name} carries packets`, reason);

@@ -81,7 +81,7 @@ async function tryOn(proof: StartProof, site: PlannedSite): Promise<TrialResult>
     return {};
   }
   if (pulumi.runtime.isDryRun()) {
-    announceProbeStep(component, step);
+    announceProbeStep(component, step, [trial.engine]);
     return {};
   }
   // The forecast waits for the host's pulls and builds.
