@@ -171,6 +171,7 @@ describe("the npm package", function () {
       "@balena/dockerignore",
       "@exodus/bytes",
       "fastest-levenshtein",
+      "fflate",
       "ip-address",
       "p-limit",
       "p-retry",

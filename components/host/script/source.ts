@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { readScript, type ScriptReader, withoutComments } from "../../internal/shell/scriptText.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import { encodingProblem } from "../../internal/util/encoding.ts";
+import { cached } from "../../internal/util/objects.ts";
 
 // Reads the file of a `HostScript`. Only a shell can tell a user's code from the text in a
 // here-document or in quotes, so this module asks `sh -n`, which runs nothing.
@@ -17,7 +18,11 @@ export const isOwnScript = (script: URL): boolean => script.href.startsWith(PACK
  * resource stores the text twice, and Pulumi writes the state at every step of an update.
  */
 export const readSource = (script: URL): string =>
-  isOwnScript(script) ? withoutComments(readScript(script)) : readScript(script, USERS_FILES);
+  isOwnScript(script)
+    ? cached(ownSources, script.href, () => withoutComments(readScript(script)))
+    : readScript(script, USERS_FILES);
+
+const ownSources = new Map<string, string>();
 
 const USERS_FILES: ScriptReader = { read: readUsersFile, isInText };
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { gunzipSync } from "node:zlib";
 import { onMachine } from "../../../components/host/machines/knock.ts";
 import { machineOf } from "../../../components/host/machines/recorded.ts";
 import { readFacts } from "../../../components/internal/shell/facts.ts";
@@ -38,13 +39,20 @@ interface Run {
   readonly host: readonly string[];
 }
 
+function codeIn(script: string): string {
+  const [, packed] = /'([\w+/=]+)' \| base64 -d \| gzip -d/.exec(script) ?? [];
+  return packed ? String(gunzipSync(Buffer.from(packed, "base64"))) : script;
+}
+
 /** Returns the `HostScript` resources of a stack that can run the verb. */
 async function recordedScripts(stack: TestStack, verb: Verb): Promise<StoredResource[]> {
   const { deployment } = await stack.exportStack();
   const resources: StoredResource[] = deployment.resources.map(inPlain);
   return resources
     .filter((resource) => StepIdRecord.read(resource) !== undefined)
-    .filter(({ outputs }) => verb === "update" || /^holds\(\)/m.test(String(outputs?.stdin)));
+    .filter(
+      ({ outputs }) => verb === "update" || /^holds\(\)/m.test(codeIn(String(outputs?.stdin))),
+    );
 }
 
 /**

@@ -13,11 +13,13 @@ const BESIDE = [
   "@pulumi",
   "@types",
   "fastest-levenshtein",
+  "fflate",
   "ip-address",
   "p-limit",
   "p-retry",
   "p-wait-for",
   "pbf",
+  "yocto-queue",
   "zod",
 ];
 
