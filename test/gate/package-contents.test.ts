@@ -153,6 +153,7 @@ describe("the npm package", function () {
       "streamx",
       "tar-stream",
       "text-decoder",
+      "yaml",
       "yocto-queue",
       "zod",
     ]);

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { quote } from "../../../components/internal/util/quote.ts";
 import { eventually, naming } from "../../support/assertions.ts";
-import { writeFiles } from "../../support/compose/projects.ts";
-import { README_PROGRAM } from "../../support/guides.ts";
 import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite, isAsItWas } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { itKeepsNeighbourOut } from "../../support/hosts/neighbour.ts";
+import {
+  createReadmeProject,
+  createReadmeStack,
+  settleStack,
+} from "../../support/hosts/readmeProject.ts";
 import { makeShopOwner, type ShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
-import { nameServerAddresses } from "../../support/outsideServers.ts";
-import { PEERS } from "../../support/package/installed.ts";
 import { conclusivePreview } from "../../support/stacks/previews.ts";
 
 const HOSTS = ["h1", "h2"];
@@ -27,37 +27,20 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
   let bare: string[][];
 
   const urlOf = (port: number) => `http://${hosts().sshAddress("h1")}:${port}/`;
-  const settle = (stack: StackName, settings: object) => {
-    const words = Object.entries(settings).map((pair) => `--plaintext ${quote(pair.join("="))}`);
-    return owner.runs(`pulumi config set-all --stack ${stack} ${words.join(" ")}`);
-  };
+  const settle = (stack: StackName, settings: object) => settleStack(owner, stack, settings);
   const isUnchanged = (stack: StackName) =>
     conclusivePreview(() => owner.runs(`pulumi up --yes --stack ${stack} --expect-no-changes`));
 
   before(async () => {
     owner = await makeShopOwner("owner", makeTeam(), hosts(), await tarballOf());
-    // A test host's own name server is on its loopback, which the build of an image cannot reach.
-    const dns = nameServerAddresses().filter((address) => !address.startsWith("127."));
-    const settings = { "registry-mirrors": [hosts().registry.mirror], dns, "log-driver": "local" };
-    const configuring = `mkdir /etc/docker; echo '${JSON.stringify(settings)}' >/etc/docker/daemon.json`;
-    for (const host of HOSTS) await hosts().on(host, configuring);
+    await createReadmeProject(owner, hosts());
     bare = await Promise.all(HOSTS.map(hosts().contents));
-    // Pulumi's own template is a download, so the package's template provides the project's files.
-    await owner.runs(`tar -xf ../dockernet.tgz -C ..
-      pulumi new ~/package/template --generate-only --yes --name shop
-      npm install ../dockernet.tgz ${PEERS.join(" ")}`);
-    writeFiles(owner.home, { "shop/index.ts": README_PROGRAM.text });
   });
   after(() => owner?.remove());
 
   for (const stack of ["dev", "prod"] as const) {
     it(`deploys ${stack} with one up, counts visits, and is unchanged at the second up`, async () => {
-      const logins = hosts().settings.flatMap(({ address, hostKey }, index) => [
-        [`node${index + 1}`, address],
-        [`node${index + 1}Key`, hostKey],
-      ]);
-      await owner.runs(`pulumi stack init ${stack}`);
-      await settle(stack, { ...Object.fromEntries(logins), ...PORTS[stack] });
+      await createReadmeStack(owner, hosts(), stack, PORTS[stack]);
       await owner.runs(`pulumi up --yes --stack ${stack}`);
 
       const counter = urlOf(PORTS[stack].counterPort);
