@@ -129,6 +129,19 @@ describe("the SSH logins of a project from the template", function () {
       await runs(NEW_STACK);
     }));
 
+  it("checks eight new expectations under ufw's rate limit", () =>
+    withRules(BOTH, UFW_LIMIT, async () => {
+      const ports = [1, 2, 3, 4, 5, 6, 7, 8].map((last) => 7000 + last);
+      const expectations = ports.map((port) => `{ from: "web", reaches: "proxy:${port}" },`);
+      const listeners = ports.map((port) => `listen ${port};`);
+      await runs(`sed -i 's/listen 80;/& ${listeners.join(" ")}/' nginx.conf; ${QUICK_UP}`);
+      await onBoth("echo / >/proc/net/xt_recent/DEFAULT");
+      await runs(`sed -i 's/expect: \\[/& ${expectations.join(" ")}/' index.ts`);
+      const { printed, logins } = await counting(() => runs(QUICK_UP));
+      assert.match(printed, /7008/);
+      assert.ok(Math.max(...logins) <= 3, String(logins));
+    }));
+
   it("does not take a host that refuses the connection for lost", () =>
     withRules(["h2"], sshRule("REJECT"), async () => {
       const printed = await refusal("pulumi preview");

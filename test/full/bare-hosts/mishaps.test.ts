@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { quote } from "../../../components/internal/util/quote.ts";
 import { eventually } from "../../support/assertions.ts";
@@ -37,7 +38,7 @@ describe("a project from the template after a mishap", function () {
     process.kill(Number(pid), "SIGKILL");
 
     const lock = `${backend}/.pulumi/locks/organization/shop/production/*.json`;
-    await runs(`sed -i 's/"hostname":"/&ci-/' ${lock}`);
+    await runs(`sed -i 's/"hostname":"/&ci-/' ${lock}; cp ${lock} ~/foreign.json`);
     assert.match(await refusal("npx dockernet recover --yes"), /pulumi cancel --yes/);
     await runs(`sed -i 's/"hostname":"ci-/"hostname":"/' ${lock}
       sed -i 's/\\[sleep, "900"\\]/[nginx, -t]/' compose.yaml`);
@@ -49,6 +50,10 @@ describe("a project from the template after a mishap", function () {
     assert.match(await runs(GUIDE.killedJob), /shop-production-nginx-test-1.*\n +Caution/);
     assert.equal(await running("h1"), before);
     await hasItsRows();
+
+    await runs(`mkdir -p ${dirname(lock)}; cp ~/foreign.json ${dirname(lock)}`);
+    await runs(GUIDE.foreignLock);
+    await runs(`test ! -e ${lock}`);
   });
 
   it("keeps the rows when the state is lost", async () => {

@@ -6,12 +6,19 @@ import { type BareHosts, bareHostsOfSuite } from "./bareHosts.ts";
 import { makeTeam } from "./colleague.ts";
 import { createShop, makeShopOwner, type ShopOwner, tarballOf } from "./templateProject.ts";
 
-const [forgetHost = "", rebuild = "", restore = "", killedJob = "", lostState = "", ...untested] =
-  blocksOfGuide("when-something-is-lost.md");
+const [
+  forgetHost = "",
+  rebuild = "",
+  restore = "",
+  killedJob = "",
+  foreignLock = "",
+  lostState = "",
+  ...untested
+] = blocksOfGuide("when-something-is-lost.md");
 assert.deepEqual(untested, []);
 
 /** The blocks of commands in "When something is lost". */
-export const GUIDE = { forgetHost, rebuild, restore, killedJob, lostState };
+export const GUIDE = { forgetHost, rebuild, restore, killedJob, foreignLock, lostState };
 
 /** Returns the first block of commands in "Operating your application" that contains `text`. */
 export const daily = (text: string): string =>

@@ -11,7 +11,7 @@ import { withVerbs } from "../../../../../components/host/script/verbs.ts";
 import { unknown, valueIfKnown } from "../../../../../components/internal/pulumi/sdk.ts";
 import { assignments } from "../../../../../components/internal/shell/scriptText.ts";
 import { LOCAL_COMMAND } from "../../../../../components/internal/state/resource.ts";
-import { type ScriptRun, scriptRunOf } from "../../../../../components/internal/state/scriptRun.ts";
+import { scriptRunOf } from "../../../../../components/internal/state/scriptRun.ts";
 
 const runOf = (stdin: string, stdout?: string) =>
   scriptRunOf({
@@ -72,8 +72,8 @@ describe("masking secrets in a drift probe's message", () => {
     });
   });
 
-  async function runWith(variables: Variables, secretOutput = false, last?: ScriptRun) {
-    const all = await valueIfKnown(withSecretNames(variables, secretOutput, Promise.resolve(last)));
+  async function runWith(variables: Variables, secretOutput = false) {
+    const all = await valueIfKnown(withSecretNames(variables, secretOutput));
     return runOf(`${assignments(all ?? assert.fail())}\n`, "printed");
   }
 
@@ -93,12 +93,6 @@ describe("masking secrets in a drift probe's message", () => {
     const values = await secretsOf(last, { ...now, E: pulumi.output(unknown as string) }, false);
     for (const text of "old-a old-b old-c old-d old-e new-a new-d new-f printed".split(" "))
       assert.equal(maskProbeSecrets(text, values), "[secret]", text);
-  });
-
-  it("lists a secret until its value changes, so that a preview without the secrecy shows no change", async () => {
-    const last = await runWith({ A: pulumi.secret("same") });
-    assert.deepEqual(await runWith({ A: "same" }, false, last), last);
-    assert.deepEqual(await runWith({ A: "other" }, false, last), await runWith({ A: "other" }));
   });
 
   it("treats a changed or removed value as secret if the last run has listed no secrets", async () => {

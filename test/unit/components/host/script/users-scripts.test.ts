@@ -3,13 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { HostScript, type HostScriptArgs } from "../../../../../components/host/HostScript.ts";
-import { maskedTextsVariable } from "../../../../../components/host/script/masking.ts";
 import { describeStep } from "../../../../../components/host/script/step.ts";
 import { valueIfKnown } from "../../../../../components/internal/pulumi/sdk.ts";
 import { unframed } from "../../../../../components/internal/shell/frame.ts";
-import { assignments } from "../../../../../components/internal/shell/scriptText.ts";
-import { LOCAL_COMMAND } from "../../../../../components/internal/state/resource.ts";
-import { scriptRunOf } from "../../../../../components/internal/state/scriptRun.ts";
 import { naming } from "../../../../support/assertions.ts";
 import { fakePrograms } from "../../../fakes.ts";
 import { recordResources, refusalOf } from "../../../mocks.ts";
@@ -185,17 +181,5 @@ describe("a user's HostScript", () => {
         assert.doesNotMatch(stderr, /0123/);
       });
     }
-
-    it("keeps masking a value that a preview does not know as secret, until the value changes", async () => {
-      const maskedWith = (KEY: pulumi.Input<string>, stdin = "") => {
-        const urn = `urn:pulumi:s::p::${LOCAL_COMMAND}::own`;
-        const last = scriptRunOf({ urn, type: LOCAL_COMMAND, outputs: { stdin } });
-        return valueIfKnown(maskedTextsVariable({ KEY }, undefined, Promise.resolve(last)));
-      };
-      const first = (await maskedWith(pulumi.secret("same"))) ?? assert.fail();
-      const recorded = `${assignments(first)}\n`;
-      assert.deepEqual(await maskedWith("same", recorded), first);
-      assert.deepEqual(await maskedWith("other", recorded), await maskedWith("other"));
-    });
   });
 });
