@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isPlain } from "../internal/pulumi/checked.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../internal/pulumi/commandProvider.ts";
+import { knownLater } from "../internal/pulumi/gated.ts";
 import { logWarning } from "../internal/pulumi/log.ts";
 import { asRefusal, declareChildrenAsync, possibleUrns } from "../internal/pulumi/sdk.ts";
 import { recordedState } from "../internal/state/fromSdk.ts";
@@ -101,11 +102,10 @@ export class ComposeProject extends pulumi.ComponentResource {
     // soon as no registration is pending, and Pulumi would then delete the resources that were not
     // declared yet. The state already records `services` and `containers` with each container.
     this.registerOutputs(
-      Promise.all([released, Promise.allSettled([outputs])]).then(async ([newDigests]) => {
-        const digests = newDigests ?? (await recordedDigestsOf(this));
-        // A short password could be guessed from a digest.
-        return { projectName: this.projectName, digests: digests && pulumi.secret(digests) };
-      }),
+      Promise.all([released, Promise.allSettled([outputs])]).then(async ([newDigests]) => ({
+        projectName: this.projectName,
+        digests: await digestsToRecord(this, newDigests),
+      })),
     );
   }
 }
@@ -123,8 +123,15 @@ async function conclude(resources: ProjectResources): Promise<SettingsDigests | 
   return groundwork.forecast.digestsAfter(outcomes, areStartsProven);
 }
 
-const recordedDigestsOf = async (project: pulumi.Resource): Promise<SettingsDigests | undefined> =>
-  digestsIn(await possibleUrns(project), await recordedState());
+/** The digests are secret, because a short password could be guessed from a digest. */
+async function digestsToRecord(
+  project: pulumi.Resource,
+  newDigests: SettingsDigests | undefined,
+): Promise<pulumi.Output<SettingsDigests> | undefined> {
+  if (pulumi.runtime.isDryRun()) return knownLater(true);
+  const digests = newDigests ?? digestsIn(await possibleUrns(project), await recordedState());
+  return digests && pulumi.secret(digests);
+}
 
 function readOrRefuse(
   component: pulumi.Resource,

@@ -15,7 +15,7 @@ import {
   routesOf,
   senderCommands,
 } from "./expectation.ts";
-import { lastProbeOf, type NoProbeRun, type ProbeRun } from "./probeStep.ts";
+import { lastProbeOf, type NoProbeRun, type ProbeRun, WORKSTATION } from "./probeStep.ts";
 import { type AskedOnEngine, askEngine, EndProblem } from "./question.ts";
 import { type ExplainCommand, explainCommandOn, violationsOf } from "./violations.ts";
 
@@ -52,7 +52,7 @@ export async function planProbe(
   if (!connection()) return { action: "keep" };
   const [engine, last] = await Promise.all([engineOf(component), lastProbeOf(component)]);
   const isPreview = pulumi.runtime.isDryRun();
-  const later = { action: "probe later", isSecret: { shell: engine?.shell.isSecret } } as const;
+  const later = { action: "probe later", shell: engine?.shell ?? WORKSTATION } as const;
   if (!inputs || (!engine && isPreview)) return later;
   if (!engine)
     throw refusal(

@@ -1,9 +1,10 @@
 import { local } from "@pulumi/command";
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../internal/pulumi/commandProvider.ts";
-import { gated, knownLater, secretIf } from "../internal/pulumi/gated.ts";
+import { gated, knownLater, secretIf, wordsKnownLater } from "../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../internal/pulumi/onDemand.ts";
 import { possibleUrns } from "../internal/pulumi/sdk.ts";
+import { LOCAL_SHELL } from "../internal/shell/hostShell.ts";
 import type { EngineShell } from "../internal/shell/providerShell.ts";
 import { lastRunOfChild } from "../internal/state/fromSdk.ts";
 import { type ProbeRecord, probeRecordOf } from "../internal/state/records/probe.ts";
@@ -20,9 +21,13 @@ export async function lastProbeOf(
   return step && probeRecordOf(step);
 }
 
+type Shell = Pick<EngineShell, "interpreter" | "environment" | "isSecret">;
+
+export const WORKSTATION: Shell = { ...LOCAL_SHELL, environment: {}, isSecret: false };
+
 export interface ProbeRun {
   readonly action: "probe";
-  readonly shell: Pick<EngineShell, "interpreter" | "environment" | "isSecret">;
+  readonly shell: Shell;
   readonly script: pulumi.Input<string>;
   readonly last: ProbeRecord | undefined;
 }
@@ -31,13 +36,7 @@ export type NoProbeRun =
   /** Do not rerun the probe: its last result is still valid, or the engine cannot be read. */
   | { readonly action: "keep" }
   /** The preview leaves the probe to the update, which may create or start the containers first. */
-  | { readonly action: "probe later"; readonly isSecret: SecretInputs };
-
-/** Which inputs the update will give the step as secrets. A saved plan must know that. */
-interface SecretInputs {
-  readonly shell?: boolean | undefined;
-  readonly script?: boolean | undefined;
-}
+  | { readonly action: "probe later"; readonly shell: Shell; readonly isSecret?: boolean };
 
 /** Declares the step `NAME-probe`, which depends on the resources that `inputs` come from. */
 export function declareProbe(
@@ -53,25 +52,23 @@ export function declareProbe(
   // probe again.
   if (plan.action === "keep")
     return new local.Command(`${name}-probe`, {}, { ...options, ...IDLE });
-  if (plan.action === "probe later") {
-    const { shell, script } = plan.isSecret;
-    const later = {
-      interpreter: knownLater<string[]>(shell),
-      environment: knownLater<Record<string, string>>(shell),
-      create: knownLater<string>(),
-      stdin: gated(knownLater<string>(script), inputs),
-      logging: "none" as const,
-    };
-    return new local.Command(`${name}-probe`, later, options);
-  }
-  const { shell } = plan;
+  const isLater = plan.action === "probe later";
   const args = {
-    interpreter: secretIf(shell.isSecret, [...shell.interpreter]),
-    environment: secretIf(shell.isSecret, shell.environment),
+    ...inputsFor(plan.shell),
     // A new attempt number makes Pulumi rerun a failed probe whose script is unchanged.
-    create: `sh -s probe ${runCountOf(plan.last) + 1}`,
-    stdin: gated(plan.script, inputs),
+    create: isLater ? knownLater<string>() : `sh -s probe ${runCountOf(plan.last) + 1}`,
+    stdin: gated(isLater ? knownLater<string>(plan.isSecret) : plan.script, inputs),
     logging: "none" as const,
   };
   return new local.Command(`${name}-probe`, args, options);
+}
+
+/** A saved plan cannot have a secret that is unknown, so a preview names a secret shell. */
+function inputsFor({ interpreter, environment, isSecret }: Shell): local.CommandArgs {
+  if (pulumi.runtime.isDryRun() && !isSecret)
+    return { interpreter: wordsKnownLater(interpreter), environment: knownLater() };
+  return {
+    interpreter: secretIf(isSecret, [...interpreter]),
+    environment: secretIf(isSecret, environment),
+  };
 }

@@ -4,14 +4,14 @@ import type { Engine } from "../../host/engine/engine.ts";
 import { secretIf } from "../../internal/pulumi/gated.ts";
 import { runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { perRun, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { LOCAL_SHELL, stdinShellCommand } from "../../internal/shell/hostShell.ts";
+import { stdinShellCommand } from "../../internal/shell/hostShell.ts";
 import { assignments, LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
 import { openSharedLogin } from "../../internal/shell/sharedLogin.ts";
 import { type ProbeRecord, subjectLine } from "../../internal/state/records/probe.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { quote } from "../../internal/util/quote.ts";
 import type { ProbeImage } from "../../reachability/connect.ts";
-import { declareProbe } from "../../reachability/probeStep.ts";
+import { declareProbe, WORKSTATION } from "../../reachability/probeStep.ts";
 import type { ProjectContext } from "../connect/types.ts";
 
 // A probe of a Compose project may need several engines at once. So its step runs on the
@@ -73,12 +73,16 @@ export async function runProbeStep(
   name: string,
   { engines, subject, lines, last }: StepScript,
 ): Promise<string | undefined> {
-  const shell = { ...LOCAL_SHELL, environment: {}, isSecret: false };
   const text = [subjectLine(subject), ...lines, "exit 0", ""].join("\n");
   const script = secretIf(hasSecretLogin(engines), text);
   const result = await inTurn(async () => {
     for (const engine of engines) await openSharedLogin(engine.shell);
-    const step = declareProbe(component, name, { action: "probe", shell, script, last });
+    const step = declareProbe(component, name, {
+      action: "probe",
+      shell: WORKSTATION,
+      script,
+      last,
+    });
     return valueIfKnown({ create: step.create, stdout: step.stdout });
   });
   // A skipped step still has the output of its last run.
@@ -100,6 +104,6 @@ export function announceProbeStep(
   name: string,
   engines: readonly (Engine | undefined)[],
 ): void {
-  const isSecret = { script: hasSecretLogin(engines) };
-  declareProbe(component, name, { action: "probe later", isSecret });
+  const isSecret = hasSecretLogin(engines);
+  declareProbe(component, name, { action: "probe later", shell: WORKSTATION, isSecret });
 }

@@ -63,7 +63,11 @@ export function interruptionLines(
   return [`${verb} ${action} (${reasons}): ${consequence}`];
 }
 
-export function harmlessLines({ operation, hasNewCode, isRepair }: Change): string[] {
-  if (operation !== "update" || isRepair) return [];
+/** A step with the same text runs for a reason that only Pulumi knows, such as `--replace`. */
+export function harmlessLines(change: Change): string[] {
+  const { operation, after, unknown, hasNewCode, isRepair } = change;
+  const hasNewValue = Object.keys(after).some((variable) => hasChanged(change, variable));
+  const hasNewText = hasNewCode || hasNewValue || unknown.length > 0;
+  if (operation !== "update" || isRepair || !hasNewText) return [];
   return [hasNewCode ? "restarts nothing (a new version of dockernet)" : "restarts nothing"];
 }

@@ -7,6 +7,7 @@ import { nameIn } from "../../internal/util/urn.ts";
 import { variablesUnchanged } from "../access/lastRun.ts";
 import type { Command } from "./command.ts";
 import type { DriftAssessment } from "./drift.ts";
+import { isReplaced } from "./planned.ts";
 import type { Step } from "./step.ts";
 
 /**
@@ -50,15 +51,9 @@ export function withPreviewValue(
     ([{ answer }, place]) => answer?.kind === "lost" || place === "on replaced VM",
   );
   const predict = async (): Promise<string | undefined> => {
-    // In a preview, the command resource's id is unknown if the resource would be created or
-    // replaced.
-    const [last, output, id] = await Promise.all([
-      lastRun,
-      valueIfKnown(printed),
-      valueIfKnown(command.id),
-    ]);
-    if (output !== undefined || id === undefined || last?.output === undefined || (await isLost))
-      return undefined;
+    const [last, output] = await Promise.all([lastRun, valueIfKnown(printed)]);
+    if (output !== undefined || last?.output === undefined || (await isLost)) return undefined;
+    if (await isReplaced(last, command)) return undefined;
     if (!(await variablesUnchanged(last, determinedBy, variables))) return undefined;
     return last.output;
   };

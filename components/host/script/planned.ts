@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { logInfo } from "../../internal/pulumi/log.ts";
 import { connection, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { hasCode, valuesOf } from "../../internal/state/scriptRun.ts";
+import { hasCode, type ScriptRun, valuesOf } from "../../internal/state/scriptRun.ts";
 import { stripControlCharacters } from "../../internal/util/controlCharacters.ts";
 import type { Change } from "./change.ts";
 import type { Command } from "./command.ts";
@@ -14,13 +15,18 @@ export async function plannedOperationOf(
   command: Command,
 ): Promise<Change["operation"] | undefined> {
   if (!connection() || !pulumi.runtime.isDryRun()) return undefined;
-  const [id, stdout, echo] = await Promise.all(
-    [command.id, command.stdout, command.delete].map(valueIfKnown),
-  );
+  const [stdout, echo] = await Promise.all([command.stdout, command.delete].map(valueIfKnown));
   // The provider echoes the inputs, unless `--target` skips the step.
   if (stdout !== undefined || echo === undefined) return undefined;
-  if (id !== undefined) return "update";
-  return (await lastRun) ? "replace" : "create";
+  const last = await lastRun;
+  if (!last) return "create";
+  return (await isReplaced(last, command)) ? "replace" : "update";
+}
+
+/** The official provider makes up an id in a preview, so only the triggers reveal a replacement. */
+export async function isReplaced(last: ScriptRun, command: Command): Promise<boolean> {
+  if ((await valueIfKnown(command.id)) === undefined) return true;
+  return !isDeepStrictEqual((await valueIfKnown(command.triggers)) ?? [], last.triggers ?? []);
 }
 
 /** Logs what a planned operation will do, if the script's component can tell. */

@@ -1,7 +1,8 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { engineOf } from "../../host/engine/engine.ts";
 import { commandOptions, ensureCommandProvider } from "../../internal/pulumi/commandProvider.ts";
-import { knownLater } from "../../internal/pulumi/gated.ts";
+import { knownLater, secretIf, wordsKnownLater } from "../../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
@@ -10,8 +11,14 @@ import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 export interface ClientStep {
   /** Leaves the step as the Pulumi state has it, if the step has ever run. */
   skip(): void;
-  /** Runs the program, with `order` as its standard input. A preview only lists the step. */
-  run(order?: object): Promise<{ readonly stdout?: string; readonly stderr?: string }>;
+  /**
+   * Runs the program, with `order` and the engine's shell as its standard input. A preview only lists
+   * the step, and must know the `secrets`, which the program gets as environment variables.
+   */
+  run(
+    order: object,
+    secrets?: Readonly<Record<string, string>>,
+  ): Promise<{ readonly stdout?: string; readonly stderr?: string }>;
 }
 
 export async function clientStep(
@@ -36,19 +43,21 @@ export async function clientStep(
     skip() {
       if (last) declare({}, IDLE);
     },
-    async run(order) {
-      const create = `${suffix} ${runCountOf(last) + 1}`;
+    async run(order, secrets) {
+      const shell = (await engineOf(component))?.shell;
+      const inputs = {
+        create: `${suffix} ${runCountOf(last) + 1}`,
+        logging: "none" as const,
+        ...(secrets && { environment: pulumi.secret(secrets) }),
+      };
+      const interpreter = [process.execPath, client];
       if (pulumi.runtime.isDryRun()) {
-        // Another workstation may apply the plan, with other paths.
-        declare({ interpreter: knownLater(), create, logging: "none", stdin: knownLater(true) });
+        const stdin = knownLater<string>(shell?.isSecret);
+        declare({ ...inputs, interpreter: wordsKnownLater(interpreter), stdin });
         return {};
       }
-      const { stdout, stderr } = declare({
-        interpreter: [process.execPath, client],
-        create,
-        logging: "none",
-        stdin: pulumi.secret(JSON.stringify(order)),
-      });
+      const stdin = secretIf(shell?.isSecret, JSON.stringify({ ...order, shell }));
+      const { stdout, stderr } = declare({ ...inputs, interpreter, stdin });
       return (await valueIfKnown({ stdout, stderr })) ?? {};
     },
   };

@@ -1,6 +1,5 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
-import { engineOf } from "../../host/engine/engine.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { connection } from "../../internal/pulumi/sdk.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
@@ -50,9 +49,8 @@ async function declarePull(
     dependsOn,
   );
   if (action !== "pull" && action !== "update") return step.skip();
-  const engine = await engineOf(component);
   const verb = action === "pull" ? "try pull" : "pull";
-  const { stderr } = await step.run({ verb, shell: engine?.shell, reference });
+  const { stderr } = await step.run({ verb, reference });
   if (stderr && action === "pull")
     await logWarning(
       `the pull has failed, so the Docker provider tries once more: ${forTerminal(stderr)}`,

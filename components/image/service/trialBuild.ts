@@ -1,6 +1,5 @@
 import { fileURLToPath } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
-import { engineOf } from "../../host/engine/engine.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { isOnOtherEngine } from "../../internal/pulumi/otherEngine.ts";
 import { asRefusal, connection } from "../../internal/pulumi/sdk.ts";
@@ -33,9 +32,10 @@ export async function declareTrialBuild(
   const image = await recordedImageOf(component);
   const step = await clientStep(component, name, { suffix: "trial", client: CLIENT }, dependsOn);
   if (image?.name === imageName || !canBeTried(source)) return step.skip();
-  if (pulumi.runtime.isDryRun()) return void step.run();
+  const { target, buildArgs = {} } = source;
+  const secrets = { DOCKERNET_BUILD_ARGS: JSON.stringify(buildArgs) };
+  if (pulumi.runtime.isDryRun()) return void (await step.run({}, secrets));
 
-  const engine = await engineOf(component);
   const usesApi =
     isOnOtherEngine(component) ||
     source.dockerfileText !== undefined ||
@@ -43,9 +43,8 @@ export async function declareTrialBuild(
   const { remove, ...paths } = usesApi
     ? await stageContext(source).catch((error) => Promise.reject(asRefusal(error, component)))
     : { context: source.context, dockerfile: dockerfilePathOf(source), remove: undefined };
-  const { target, buildArgs } = source;
-  const trial = { shell: engine?.shell, usesApi, ...paths, target, buildArgs };
-  const { stdout: output, stderr: obstacle } = await step.run(trial).finally(remove);
+  const trial = { usesApi, ...paths, target };
+  const { stdout: output, stderr: obstacle } = await step.run(trial, secrets).finally(remove);
   if (output) await logWarning(`the build has failed:\n${forTerminal(output)}`, component);
   else if (obstacle)
     await logWarning(

@@ -176,7 +176,8 @@ function giveUp({ message }) {
 
 process.on("uncaughtException", giveUp);
 process.on("beforeExit", () => giveUp(new Error("the engine has closed the connection")));
-const trial = /** @type {Trial} */ (await json(process.stdin));
+const order = /** @type {Trial} */ (await json(process.stdin));
+const trial = { ...order, buildArgs: JSON.parse(process.env.DOCKERNET_BUILD_ARGS ?? "{}") };
 const failure = trial.usesApi ? failureIn(await startBuild(trial)) : failureOfCommand(trial);
 writeSync(process.stdout.fd, await failure);
 process.exit(0);

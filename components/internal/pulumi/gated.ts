@@ -51,3 +51,10 @@ export const secretIf = <T>(isSecret: boolean | undefined, value: T): pulumi.Inp
 /** Stands in a preview for an input that only the update has. A saved plan compares the secrecy. */
 export const knownLater = <T>(isSecret = false): pulumi.Output<T> =>
   pulumi.output(secretIf(isSecret, unknown)) as pulumi.Output<T>;
+
+/**
+ * Hides a command line from a preview, because another workstation may apply the plan. The command
+ * provider would drop a list that is unknown as a whole.
+ */
+export const wordsKnownLater = (words: readonly string[]): pulumi.Output<string>[] =>
+  words.map(() => knownLater());

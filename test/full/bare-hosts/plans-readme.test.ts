@@ -3,6 +3,7 @@ import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { createReadmeProject, createReadmeStack } from "../../support/hosts/readmeProject.ts";
+import { QUICK_UP } from "../../support/hosts/runningShop.ts";
 import { makeShopOwner, type ShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
 import { applyPlan } from "../../support/stacks/plans.ts";
 
@@ -32,8 +33,9 @@ describe("saved plans of the README's own program", function () {
   });
   after(() => owner?.remove());
 
-  it("apply for the first up", async () => {
-    await applyPlan(owner);
+  it("are saved for the first up, whose preview announces no restart", async () => {
+    assert.deepEqual(announced(await owner.runs("pulumi preview --save-plan ~/plan.json")), []);
+    await owner.runs(QUICK_UP);
     assert.equal(await visit(urlOf(5000)), 1);
   });
 
@@ -61,10 +63,11 @@ describe("saved plans of the README's own program", function () {
     assert.match(await hosts().on("h2", "pgrep -a etcd"), /--snapshot-count=5000/);
   });
 
-  it("apply for a rotation, which the preview announces as a restart", async () => {
+  it("are saved for a rotation, which the preview announces as a restart", async () => {
     const before = await etcdProcesses();
     await addEtcdArguments('rotation: "second"');
-    const lines = announced(await applyPlan(owner));
+    const lines = announced(await owner.runs("pulumi preview --save-plan ~/plan.json"));
+    await owner.runs(QUICK_UP);
     assert.deepEqual(
       lines.map((line) => /^will .*certificates/.test(line)),
       [true, true],

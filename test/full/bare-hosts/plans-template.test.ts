@@ -25,8 +25,8 @@ describe("saved plans of template-hosts", function () {
   });
   after(() => owner?.remove());
 
-  it("apply for the first up", async () => {
-    await applyPlan(owner);
+  it("are saved for the first up, which must then run without its plan", async () => {
+    await owner.runs("pulumi preview --save-plan ~/plan.json; pulumi up --yes --skip-preview");
     assert.equal(await visit(urlOf(80)), 1);
   });
 

@@ -89,8 +89,9 @@ describe("what a preview says", () => {
       assertLines(describeLeavers(roster, ["one"]), /^will remove etcd member two/);
     });
 
-    it("does not call a repair harmless", () => {
-      assertLines(linesFor({}, { isRepair: true }));
+    it("does not call a repair or a forced run harmless", () => {
+      assertLines(linesFor({}, { isRepair: true, hasNewCode: true }));
+      assertLines(linesFor({}));
     });
   });
 
@@ -110,7 +111,7 @@ describe("what a preview says", () => {
         /^will admit 10\.1\.0\.0\/24$/,
         /^will no longer admit 10\.0\.0\.2$/,
       );
-      assertLines(describeGuardChange(changeOf(GUARD, {})), NOTHING);
+      assertLines(describeGuardChange(changeOf(GUARD, { ATTEMPT: "1" })), NOTHING);
     });
 
     it("hides secret senders", () => {
@@ -174,7 +175,7 @@ describe("what a preview says", () => {
       assertLines(linesFor(variables({}, 1)), /^will remove tasks/);
       assertLines(linesFor(variables({}, 2, { Placement: {} })), /^may replace/);
       assertLines(linesFor({}, { unknown: ["SPEC"] }), /^may replace/);
-      assertLines(linesFor({}), NOTHING);
+      assertLines(linesFor({ OWNER: "renamed" }), NOTHING);
     });
   });
 });
