@@ -116,7 +116,6 @@ export class DockerEngine extends pulumi.ComponentResource {
           ...engineVariables(source),
           ...peerVariables(peers),
           ...urlVariable(this, "Docker", url),
-          RESTORE,
         },
         // A host has only one engine.
         identity: [],
@@ -126,6 +125,7 @@ export class DockerEngine extends pulumi.ComponentResource {
         // When this DockerEngine moves to another host, uninstall Docker from the old host at the
         // end of the update, after the containers and networks on that host are gone.
         overlaps: true,
+        helpers: { RESTORE },
         describeChange,
       },
       childOptions(opts, { parent: this }),

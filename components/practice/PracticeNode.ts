@@ -9,6 +9,7 @@ import { HostScript, type SshHost } from "../host/HostScript.ts";
 import { SshKey } from "../host/SshKey.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { construct } from "../internal/pulumi/construct.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { labelList } from "../internal/pulumi/labels.ts";
 import { readScript } from "../internal/shell/scriptText.ts";
@@ -152,7 +153,8 @@ export class PracticeNode extends pulumi.ComponentResource {
       life: { kind: "server", healthcheck: "optional" },
       opts,
     }).then((context) => reconnect(context));
-    const container = new docker.Container(
+    const container = construct(
+      docker.Container,
       name,
       {
         ...inputs,

@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../internal/pulumi/commandProvider.ts";
+import { construct } from "../internal/pulumi/construct.ts";
 import { gated, knownLater, secretIf, wordsKnownLater } from "../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../internal/pulumi/onDemand.ts";
 import { possibleUrns } from "../internal/pulumi/sdk.ts";
@@ -51,7 +52,7 @@ export function declareProbe(
   // Ignore the inputs while the last result is kept, so that a colleague's `pulumi up` does not
   // probe again.
   if (plan.action === "keep")
-    return new local.Command(`${name}-probe`, {}, { ...options, ...IDLE });
+    return construct(local.Command, `${name}-probe`, {}, { ...options, ...IDLE });
   const isLater = plan.action === "probe later";
   const args = {
     ...inputsFor(plan.shell),
@@ -60,7 +61,7 @@ export function declareProbe(
     stdin: gated(isLater ? knownLater<string>(plan.isSecret) : plan.script, inputs),
     logging: "none" as const,
   };
-  return new local.Command(`${name}-probe`, args, options);
+  return construct(local.Command, `${name}-probe`, args, options);
 }
 
 /** A saved plan cannot have a secret that is unknown, so a preview names a secret shell. */

@@ -14,7 +14,7 @@ import { logWarning } from "../internal/pulumi/log.ts";
 import { stackOwner } from "../internal/pulumi/ownLabels.ts";
 import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { valuesAfter } from "../internal/shell/facts.ts";
-import { readScript } from "../internal/shell/scriptText.ts";
+import { readScript, withoutComments } from "../internal/shell/scriptText.ts";
 import { recordedState } from "../internal/state/fromSdk.ts";
 import { OwnerRecord } from "../internal/state/records/script.ts";
 import {
@@ -114,7 +114,9 @@ const SWARM_ID = "[a-z0-9]{25}";
  * The script that each host runs after its engine starts, to start containers that failed to attach
  * to a swarm network.
  */
-export const REATTACH = readScript(new URL("cluster/reattach.sh", import.meta.url));
+export const REATTACH = withoutComments(
+  readScript(new URL("cluster/reattach.sh", import.meta.url)),
+);
 
 /**
  * A cluster of Docker engines in Swarm mode. Managers keep the swarm's services and networks in a
@@ -269,9 +271,9 @@ export class SwarmCluster extends pulumi.ComponentResource {
           variables: {
             ...sharedVariables,
             STACK: stackOwner(),
-            REATTACH,
             ...variables,
           },
+          helpers: { REATTACH },
           identity,
           livesOn: [],
           spansHosts: member === first,

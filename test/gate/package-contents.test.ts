@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { publint } from "publint";
 import { satisfies } from "semver";
+import { readScript } from "../../components/internal/shell/scriptText.ts";
 import { errorTail, run } from "../../components/internal/util/run.ts";
 import {
   componentsOf,
@@ -99,12 +100,16 @@ describe("the npm package", function () {
     api = publicApi(installed.unpacked);
   });
 
-  it("contains modules, declarations, source maps, scripts, images, templates, the manual, and no extras", () => {
-    const modules = paths().flatMap((path) => /^dist\/(.*)\.js$/.exec(path)?.[1] ?? []);
-    assert.ok(modules.includes("index") && modules.length > 40, modules.join());
-    const compiled = modules.flatMap((module) =>
-      [".js", ".js.map", ".d.ts"].map((kind) => `dist/${module}${kind}`),
+  /** Returns the sources whose code is in the package's modules. */
+  const bundled = () =>
+    globSync(join(installed.unpacked, "dist/**/*.js")).flatMap(
+      (file) => readFileSync(file, "utf8").match(/(?<=^\/\/ )\S+\.ts$/gm) ?? [],
     );
+
+  it("contains modules, declarations, scripts, images, templates, the manual, and no extras", () => {
+    const compiled = paths().filter((path) => /^dist\/.*\.(js|d\.ts)$/.test(path));
+    assert.ok(compiled.filter((path) => path.endsWith(".js")).length < 40, compiled.join());
+    assert.ok(bundled().includes("container/Container.ts"));
     const notForComponents =
       /(reservation|identity|on-host\/image|swarm\/cluster\/alone)\.sh$|^practice\/vm/;
     const scripts = globSync("**/*.sh", { cwd: join(PROJECT, "components") })
@@ -128,7 +133,7 @@ describe("the npm package", function () {
       [...compiled, ...scripts, ...images, ...templates, ...pages, ...others].sort(),
     );
     assert.deepEqual(
-      modules.filter((module) => /AddressReservation|EngineIdentity|PracticeVm/.test(module)),
+      bundled().filter((module) => /AddressReservation|EngineIdentity|PracticeVm/.test(module)),
       [],
     );
   });
@@ -221,20 +226,14 @@ describe("the npm package", function () {
     assert.deepEqual(messages, []);
   });
 
-  it("embeds the source in each source map", () => {
-    for (const map of globSync("**/*.js.map", { cwd: join(installed.unpacked, "dist") })) {
-      const { sources, sourcesContent } = JSON.parse(
-        readFileSync(join(installed.unpacked, "dist", map), "utf8"),
-      );
-      const source = join(PROJECT, "dist", dirname(map), sources[0]);
-      assert.deepEqual(sourcesContent, [readFileSync(source, "utf8")], map);
-    }
+  it("keeps the names of its classes, by which the provider recognizes a component", async () => {
+    const text =
+      'import * as all from "dockernet"; console.log(JSON.stringify(Object.entries(all).map(([key, { name }]) => [key, name])))';
+    for (const [key, name] of JSON.parse(await node("--input-type=module", "--eval", text)))
+      assert.equal(name, key);
   });
 
-  it("contains every shell script that a module or another script refers to", async () => {
-    const { readScript } = await import(
-      pathToFileURL(join(installed.unpacked, "dist/internal/shell/scriptText.js")).href
-    );
+  it("contains every shell script that a module or another script refers to", () => {
     for (const script of globSync("dist/**/*.sh", { cwd: installed.unpacked })) {
       assert.doesNotMatch(
         readScript(pathToFileURL(join(installed.unpacked, script))),
@@ -242,34 +241,24 @@ describe("the npm package", function () {
         script,
       );
     }
-    for (const module of globSync("dist/**/*.js", { cwd: installed.unpacked })) {
-      // Strip doc comments, because their examples refer to files that are not in the package.
-      const text = readFileSync(join(installed.unpacked, module), "utf8").replaceAll(
-        /^ \*.*/gm,
-        "",
-      );
-      for (const [, name = ""] of text.matchAll(/new URL\("([^"]+)", import\.meta\.url\)/g))
-        assert.ok(
-          existsSync(join(installed.unpacked, dirname(module), name)),
-          `${module}: ${name}`,
-        );
+    const urls = globSync(join(installed.unpacked, "dist/**/*.js")).flatMap((module) => [
+      ...readFileSync(module, "utf8").matchAll(/new URL\("([^"]+)", urlInDist\("([^"]+)"\)\)/g),
+    ]);
+    assert.ok(urls.length > 50, String(urls.length));
+    for (const [, name = "", module = ""] of urls) {
+      const path = join(installed.unpacked, "dist", dirname(module), name);
+      assert.ok(existsSync(path), `${module}: ${name}`);
     }
   });
 
-  it("cites the manual only by paths that exist where the package is installed", async () => {
-    const { manualPage } = await import(
-      pathToFileURL(join(installed.unpacked, "dist/internal/util/manualPage.js")).href
-    );
+  it("cites the manual only by paths that exist where the package is installed", () => {
     const citations = globSync(join(installed.unpacked, "dist/**/*.{js,cjs}")).flatMap((module) => [
       ...readFileSync(module, "utf8").matchAll(/(manualPage\(")?(docs\/[\w./-]+\.md)/g),
     ]);
     assert.notEqual(citations.length, 0);
     for (const [, call, page] of citations) {
       assert.ok(call, `${page} is cited without manualPage`);
-      assert.ok(
-        manualPage(page).startsWith(installed.unpacked) && existsSync(manualPage(page)),
-        page,
-      );
+      assert.ok(existsSync(join(installed.unpacked, page ?? "")), page);
     }
   });
 

@@ -4,6 +4,7 @@ import { Container } from "../../container/Container.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { gated, gatedExceptInPreview, secretIf } from "../../internal/pulumi/gated.ts";
 import { asImageId } from "../../internal/pulumi/imageIds.ts";
 import { labelList } from "../../internal/pulumi/labels.ts";
@@ -157,7 +158,7 @@ export class ProjectResources {
     };
     const connection = this.connected.connectionTo(host);
     const options = replacedWithVm(this.component, this.optionsOn(connection));
-    const volume = new docker.Volume(resource, args, { ...options, ...keep });
+    const volume = construct(docker.Volume, resource, args, { ...options, ...keep });
     this.volumes.set(resource, volume.name);
     return volume.name;
   }

@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { gated } from "../../internal/pulumi/gated.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
@@ -63,7 +64,7 @@ function declareRecord(
   });
   const inputs = { environment, delete: 'printf %s "$KEPT"' };
   const options = { ...commandOptions(component), parent: component, dependsOn: opts?.dependsOn };
-  return new local.Command(`${name}-record`, inputs, options);
+  return construct(local.Command, `${name}-record`, inputs, options);
 }
 
 /**

@@ -46,7 +46,8 @@ export function declareReattachUnits(
     const unit = {
       host: sshHostNamed(args, host),
       script: new URL("reattach.sh", import.meta.url),
-      variables: { REATTACH, COMPOSE_PROJECT: project.model.name },
+      variables: { COMPOSE_PROJECT: project.model.name },
+      helpers: { REATTACH },
       identity: ["COMPOSE_PROJECT"],
     };
     new HostScript(`${name}-reattach`, unit, opts);

@@ -5,9 +5,10 @@ import { secretIf } from "../../internal/pulumi/gated.ts";
 import { runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { perRun, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { stdinShellCommand } from "../../internal/shell/hostShell.ts";
+import { packed } from "../../internal/shell/packed.ts";
 import { assignments, LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
 import { openSharedLogin } from "../../internal/shell/sharedLogin.ts";
-import { type ProbeRecord, subjectLine } from "../../internal/state/records/probe.ts";
+import { type ProbeRecord, subjectLine, trialLine } from "../../internal/state/records/probe.ts";
 import { digest } from "../../internal/util/digest.ts";
 import { quote } from "../../internal/util/quote.ts";
 import type { ProbeImage } from "../../reachability/connect.ts";
@@ -55,6 +56,7 @@ interface StepScript {
   readonly engines: readonly Engine[];
   /** A digest of everything whose change calls for a new probe. */
   readonly subject: string;
+  readonly trial?: object;
   readonly lines: readonly string[];
   readonly last: ProbeRecord | undefined;
 }
@@ -71,9 +73,10 @@ const inTurn = <T>(probe: () => Promise<T>): Promise<T> => limiter()(probe);
 export async function runProbeStep(
   component: pulumi.Resource,
   name: string,
-  { engines, subject, lines, last }: StepScript,
+  { engines, subject, trial, lines, last }: StepScript,
 ): Promise<string | undefined> {
-  const text = [subjectLine(subject), ...lines, "exit 0", ""].join("\n");
+  const record = [subjectLine(subject), ...(trial ? [trialLine(trial)] : [])];
+  const text = [...record, packed([...lines, "exit 0"].join("\n"))].join("\n");
   const script = secretIf(hasSecretLogin(engines), text);
   const result = await inTurn(async () => {
     for (const engine of engines) await openSharedLogin(engine.shell);

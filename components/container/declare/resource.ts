@@ -1,5 +1,6 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { withFinalTransformation } from "../../internal/pulumi/sdk.ts";
 import { veto } from "../../internal/pulumi/veto.ts";
 import type { ContainerArgs } from "../args/args.ts";
@@ -44,10 +45,8 @@ export async function declareContainer(
     additionalSecretOutputs: Object.keys(concealed),
   });
   const completion = completeInputs(context, { args, volumes, former, isUpgrade, refusal });
-  const container = withFinalTransformation(
-    component,
-    completion.transformation,
-    () => new docker.Container(name, { ...inputs, ...concealed }, options),
+  const container = withFinalTransformation(component, completion.transformation, () =>
+    construct(docker.Container, name, { ...inputs, ...concealed }, options),
   );
 
   const { unlabelled, isTakenOver } = await completion.findings();

@@ -10,6 +10,7 @@ import { engineHostOf } from "../../host/engine/engineShell.ts";
 import { HostScript } from "../../host/HostScript.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";
 import { commandOptions, ensureCommandProvider } from "../../internal/pulumi/commandProvider.ts";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { gated, withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { labelList } from "../../internal/pulumi/labels.ts";
 import { isOnOtherEngine } from "../../internal/pulumi/otherEngine.ts";
@@ -74,14 +75,15 @@ export function dataVolume(
   const isElsewhere = isOnOtherEngine(parent);
   if (isElsewhere) ensureCommandProvider(parent, name);
   const dependsOn = isElsewhere
-    ? new local.Command(`${name}-free`, checkOnEngineOf(parent, { ...variables, CREATOR }), {
+    ? construct(local.Command, `${name}-free`, checkOnEngineOf(parent, { ...variables, CREATOR }), {
         ...options,
         ...commandOptions(parent),
       })
     : new HostScript(`${name}-free`, { script: FREE, variables, identity: ["NAME"] }, options)
         .command;
   const onVm = previewableOnNewVm(engineHostOf(parent));
-  return new docker.Volume(
+  return construct(
+    docker.Volume,
     name,
     // The step above already orders the volume after the source of its name.
     { name: withoutDependencies(NAME), labels: labels.apply(labelList) },

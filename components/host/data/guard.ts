@@ -2,6 +2,7 @@ import { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { isLab } from "../../internal/pulumi/commandLines.ts";
 import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { connection, perRun, refusal } from "../../internal/pulumi/sdk.ts";
 import { DataRecord, type KeptData } from "../../internal/state/records/data.ts";
@@ -74,5 +75,5 @@ export function recordData(
 ): pulumi.Resource {
   const inputs = { environment: DataRecord.write(record) };
   const options = { ...commandOptions(component), parent: component, protect: false, dependsOn };
-  return new local.Command(`${name}-data`, inputs, options);
+  return construct(local.Command, `${name}-data`, inputs, options);
 }

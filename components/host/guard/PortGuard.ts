@@ -67,7 +67,6 @@ export class PortGuard extends pulumi.ComponentResource {
         KIND: kind,
         PORTS: dataPort.apply((port) => portsOf(kind, port).join(" ")),
         MEMBERS: senders.apply((all) => all.filter(isAddress).join(" ")),
-        RESTORE,
       };
       if (last && pulumi.runtime.isDryRun() && !isGone(host)) {
         await refuseShutOutMembers(name, host, last, variables);
@@ -82,6 +81,7 @@ export class PortGuard extends pulumi.ComponentResource {
           identity: GuardRecord.variables("claimName"),
           overlaps: claim.isSuccessor,
           expected: "closed|until-reboot|open [0-9]+ .+",
+          helpers: { RESTORE },
           describeChange: describeGuardChange,
         },
         childOptions(opts, { parent: this }),

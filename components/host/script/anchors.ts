@@ -1,5 +1,6 @@
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { gated, withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { previewableOnNewVm } from "../access/vm.ts";
@@ -27,7 +28,8 @@ export function declareIdentityAnchor(
   { parent, provider, replaceWith, replacementTrigger }: pulumi.CustomResourceOptions = {},
 ): local.Command | undefined {
   if (!needsAnchors(step) || !step.args.identity) return undefined;
-  return new local.Command(
+  return construct(
+    local.Command,
     `${step.name}-identity`,
     { triggers: identityOf(step.args) },
     {
@@ -54,7 +56,12 @@ export function anchored(
   { parent, provider }: pulumi.CustomResourceOptions = {},
 ): ScriptOutputs {
   if (!needsAnchors(step)) return outputs;
-  const made = new local.Command(`${step.name}-made`, {}, { parent, provider, dependsOn: command });
+  const made = construct(
+    local.Command,
+    `${step.name}-made`,
+    {},
+    { parent, provider, dependsOn: command },
+  );
   const anchors = pulumi.output([made.urn, identity?.urn]);
   const done = isKeptInPreview(step, identity).then(
     (isKept): pulumi.Input<unknown> => isKept || withoutDependencies(outputs.done),

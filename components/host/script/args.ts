@@ -116,6 +116,11 @@ export interface HostScriptArgs {
    */
   readonly overlaps?: boolean;
   /**
+   * Variables with the text of other scripts of ours, which are compressed with the script's code.
+   * @internal
+   */
+  readonly helpers?: Readonly<Record<string, string>>;
+  /**
    * Tells a preview what the planned run restarts, replaces or removes.
    * @internal
    */

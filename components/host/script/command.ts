@@ -1,6 +1,7 @@
 import { local, remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { firstReleaseParentUrn } from "../../internal/compat/firstRelease.ts";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { deletingLastIf } from "../../internal/pulumi/deletingLast.ts";
 import { LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
 import { commandConnection, REMOTE_INPUTS } from "../access/commandConnection.ts";
@@ -47,7 +48,7 @@ export function declareCommand(
     triggersOf(step, await twin),
   );
   const all = { ...inputs, triggers: triggers as pulumi.Input<unknown[]> };
-  if (host.kind === "local") return new local.Command(resourceName, all, options);
+  if (host.kind === "local") return construct(local.Command, resourceName, all, options);
   return remoteCommand(resourceName, host, all, pulumi.mergeOptions(optionsOnVm(step), options));
 }
 
@@ -126,11 +127,11 @@ function remoteCommand(
     // connection. An existing resource keeps its recorded output, and deleting it only removes it
     // from the Pulumi state.
     const idle = { connection };
-    return new remote.Command(name, idle, {
+    return construct(remote.Command, name, idle, {
       ...options,
       ignoreChanges: REMOTE_INPUTS,
       retainOnDelete: true,
     });
   }
-  return new remote.Command(name, { ...args, connection }, options);
+  return construct(remote.Command, name, { ...args, connection }, options);
 }

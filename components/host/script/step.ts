@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { checked } from "../../internal/pulumi/checked.ts";
 import { withoutDependencies } from "../../internal/pulumi/gated.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
-import { connection, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
-import { assignments, LOCAL_PREAMBLE, withoutComments } from "../../internal/shell/scriptText.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { assignments, withoutComments } from "../../internal/shell/scriptText.ts";
 import { ManagerRecord, StepIdRecord } from "../../internal/state/records/script.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import { mapValues } from "../../internal/util/objects.ts";
@@ -18,11 +18,10 @@ import {
 } from "../access/vm.ts";
 import { type Host, isGone } from "../machines/host.ts";
 import type { HostScriptArgs } from "./args.ts";
+import { codeOf } from "./code.ts";
 import { maskedTextsVariable, withSecretNames } from "./masking.ts";
-import { packed } from "./packed.ts";
 import { receiptVariables, shortHash } from "./receipt.ts";
 import { isOwnScript, readSource } from "./source.ts";
-import { withVerbs } from "./verbs.ts";
 
 const LOCAL: Host = { kind: "local" };
 
@@ -80,7 +79,7 @@ export function describeStep(
     ...withSecretNames(checkedVariables(name, given, parent), args.secretOutput === true),
     ...maskedTextsVariable(given, masked),
   };
-  const code = codeFor(host, script, withVerbs(text));
+  const code = codeOf(args, script, text);
   const keepsReceipt = !retainOnDelete && hasObjectOnHost(args, text);
   const owner = stackOwner();
   // The variables go into the script text and not into the command line, because every error
@@ -109,12 +108,6 @@ export function describeStep(
     holder,
     whereabouts: lastRun.then((last) => whereaboutsOf(host, holder, last)),
   };
-}
-
-function codeFor(host: Host, script: URL, code: string): string {
-  if (host.kind === "local") return `${LOCAL_PREAMBLE}${code}`;
-  // Mocks have no state, and know a script by its text.
-  return isOwnScript(script) && connection() ? packed(code) : code;
 }
 
 /** True if every manager of a cluster sees the script's object, so that any manager may run the script. */

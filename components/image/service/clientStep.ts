@@ -2,6 +2,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { engineOf } from "../../host/engine/engine.ts";
 import { commandOptions, ensureCommandProvider } from "../../internal/pulumi/commandProvider.ts";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { knownLater, secretIf, wordsKnownLater } from "../../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
@@ -31,7 +32,7 @@ export async function clientStep(
   const last = await lastRunOfChild(urns, `-${suffix}`);
   const declare = (args: local.CommandArgs, more?: pulumi.CustomResourceOptions) => {
     ensureCommandProvider(component, name);
-    return new local.Command(`${name}-${suffix}`, args, {
+    return construct(local.Command, `${name}-${suffix}`, args, {
       ...commandOptions(component),
       ...more,
       parent: component,

@@ -2,6 +2,7 @@ import { join, relative } from "node:path";
 import * as docker from "@pulumi/docker";
 import { getVersion } from "@pulumi/docker/utilities.js";
 import * as pulumi from "@pulumi/pulumi";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { secretIf } from "../../internal/pulumi/gated.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { isOnOtherEngine } from "../../internal/pulumi/otherEngine.ts";
@@ -58,7 +59,7 @@ export function declareBuiltImage(
     const trial = declareTrialBuild(component, name, source, imageName, options.dependsOn);
     args.name = trial.then(() => imageName);
   }
-  const image = new docker.RemoteImage(name, args, options);
+  const image = construct(docker.RemoteImage, name, args, options);
   void valueIfKnown(image.urn).then(cleanUp, cleanUp);
   return image;
 }

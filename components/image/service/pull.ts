@@ -1,5 +1,6 @@
 import * as docker from "@pulumi/docker";
 import type * as pulumi from "@pulumi/pulumi";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { logWarning } from "../../internal/pulumi/log.ts";
 import { connection } from "../../internal/pulumi/sdk.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
@@ -32,7 +33,7 @@ export function declarePulledImage(
     const pulled = declarePull(component, name, reference, action, options.dependsOn);
     args.triggers = pulled.then(() => triggersAfter(action, component));
   }
-  return new docker.RemoteImage(name, args, options);
+  return construct(docker.RemoteImage, name, args, options);
 }
 
 async function declarePull(

@@ -5,6 +5,7 @@ import { type Engine, engineOf } from "../../host/engine/engine.ts";
 import { refuseOtherEngine } from "../../host/engine/otherEngines.ts";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
 import { childOptions } from "../../internal/pulumi/childOptions.ts";
+import { construct } from "../../internal/pulumi/construct.ts";
 import { declareChildrenAsync, possibleUrns, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { refuseInPreviewIfReplaced, veto } from "../../internal/pulumi/veto.ts";
 import { recordedUnderAlias } from "../../internal/state/aliases.ts";
@@ -54,7 +55,7 @@ export function declareNetwork(
       ignoreChanges: [...ignoreChanges, ...NEVER_COMPARED, ...defaults],
       aliases: plain && [plain.urn],
     });
-    const declared = new docker.Network(name, args, {
+    const declared = construct(docker.Network, name, args, {
       ...replacedWithVm(component, options),
       ...veto(`${name} can be replaced`, problem),
     });

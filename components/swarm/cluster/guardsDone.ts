@@ -1,5 +1,6 @@
 import { local } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
+import { construct } from "../../internal/pulumi/construct.ts";
 import type { SwarmNode } from "./settings.ts";
 
 /**
@@ -16,6 +17,6 @@ export function declareGuardsDone(
   // the nodes change, and a node then leaves before the other guards stop admitting the node.
   const triggers = [...guards.keys()].map(({ nodeName }) => nodeName).sort();
   const options = { parent: cluster, dependsOn: [...guards.values()], deleteBeforeReplace: false };
-  const done = new local.Command(`${name}-guarded`, { triggers }, options);
+  const done = construct(local.Command, `${name}-guarded`, { triggers }, options);
   return (node) => [done, guards.get(node) ?? []].flat();
 }

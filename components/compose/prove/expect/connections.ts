@@ -74,6 +74,7 @@ export async function checkConnection(
   const printed = await runProbeStep(component, step, {
     engines,
     subject: subjectOf(ends),
+    trial,
     lines,
     last,
   });

@@ -1,7 +1,6 @@
 import type { Engine } from "../../../host/engine/engine.ts";
 import { valuesAfter } from "../../../internal/shell/facts.ts";
 import { readScriptWithoutComments } from "../../../internal/shell/scriptText.ts";
-import { trialLine } from "../../../internal/state/records/probe.ts";
 import { quote } from "../../../internal/util/quote.ts";
 import {
   connectCommand,
@@ -106,12 +105,10 @@ export function trialScript(
     hereDocument([...preambleFor(engine, image), TRIAL, ...lines]);
   const ofTarget = inBatches(targetLines(trial, image));
   const ofSender = inBatches(senderLines(trial, image));
-  const record = trialLine(trial);
   if (sender === target)
-    return [record, `${shellCodeOf(sender)} ${scriptFor(sender, [...ofTarget, ...ofSender])}`];
+    return [`${shellCodeOf(sender)} ${scriptFor(sender, [...ofTarget, ...ofSender])}`];
   // Both logins start at once, but the sender's shell gets its script only after the target's probes.
   return [
-    record,
     "exec 3>&1",
     `{ { ${shellCodeOf(target)}; } >&3 ${scriptFor(target, ofTarget)}`,
     `cat ${scriptFor(sender, ofSender)}`,

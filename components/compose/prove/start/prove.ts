@@ -2,6 +2,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { isLab } from "../../../internal/pulumi/commandLines.ts";
 import { commandOptions } from "../../../internal/pulumi/commandProvider.ts";
+import { construct } from "../../../internal/pulumi/construct.ts";
 import { secretIf } from "../../../internal/pulumi/gated.ts";
 import { logWarning } from "../../../internal/pulumi/log.ts";
 import { connection, possibleUrns, refusal, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
@@ -167,6 +168,6 @@ async function declareCleanUp(
   const stdin = trial && secretIf(trial.engine.shell.isSecret, cleanUpScript(trial));
   const inputs = trial && { delete: "sh -s", stdin };
   const stepOptions = { ...commandOptions(component), parent: component, dependsOn, ignoreChanges };
-  const step = new local.Command(`${name}${suffix}`, inputs ?? {}, stepOptions);
+  const step = construct(local.Command, `${name}${suffix}`, inputs ?? {}, stepOptions);
   if (trial) await valueIfKnown(step.urn);
 }

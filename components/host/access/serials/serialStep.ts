@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { commandOptions, ensureCommandProvider } from "../../../internal/pulumi/commandProvider.ts";
+import { construct } from "../../../internal/pulumi/construct.ts";
 import { unknown, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
 import { type Issue, SerialRecord } from "../../../internal/state/records/vm.ts";
 import type { ResourceRecord } from "./record.ts";
@@ -22,7 +23,8 @@ export async function declareSerialStep(
   const isFirstPreview = !record.issued && pulumi.runtime.isDryRun();
   const variables = offered && !isFirstPreview ? SerialRecord.format(offered) : unknown;
   ensureCommandProvider(resource, record.name);
-  const step = new local.Command(
+  const step = construct(
+    local.Command,
     `${record.name}-serial`,
     {
       triggers: [resource.id],

@@ -1,5 +1,6 @@
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
+import { construct } from "../../../internal/pulumi/construct.ts";
 import { unknown, valueIfKnown } from "../../../internal/pulumi/sdk.ts";
 import { assignments, readScriptWithoutComments } from "../../../internal/shell/scriptText.ts";
 import { type Issue, type LeftToken, TokenRecord } from "../../../internal/state/records/vm.ts";
@@ -61,7 +62,8 @@ export function planToken(step: TokenStep): void {
 /** Keeps a recorded step as it is, for a machine that cannot be reached. */
 export function keepRecordedToken({ host, vm, record }: TokenStep): void {
   if (!record.tokenUrn) return;
-  new remote.Command(
+  construct(
+    remote.Command,
     `${record.name}-token`,
     { connection: commandConnection(host) },
     { ...stepOptions(vm, record.tokenUrn), dependsOn: vm, ignoreChanges: REMOTE_INPUTS },
@@ -73,7 +75,8 @@ export function keepRecordedToken({ host, vm, record }: TokenStep): void {
  * The token goes with the VM's disk, so the step has no command for a deletion.
  */
 function declareStep({ host, vm, record }: TokenStep, token: string, text: string): remote.Command {
-  return new remote.Command(
+  return construct(
+    remote.Command,
     `${record.name}-token`,
     {
       connection: commandConnection(host),

@@ -7,9 +7,9 @@ import { setTimeout } from "node:timers/promises";
 import { runInThisContext } from "node:vm";
 import * as pulumi from "@pulumi/pulumi";
 import { BridgeNetwork } from "../../../../../components/index.ts";
+import { construct } from "../../../../../components/internal/pulumi/construct.ts";
 import * as sdk from "../../../../../components/internal/pulumi/sdk.ts";
 import { PROJECT } from "../../../../../toolchain/environment.ts";
-import { dropPromiseTraces } from "../../../../../toolchain/promiseTraces.js";
 import { recordResources } from "../../../mocks.ts";
 
 const runModule = (program: string) =>
@@ -81,20 +81,15 @@ describe("the Pulumi SDK's internals", function () {
     assert.deepEqual(seen, ["22.12.0"]);
   });
 
-  it("keep the traces of their promises, which only the labs drop", async () => {
-    const debuggable = createRequire(import.meta.url)("@pulumi/pulumi/runtime/debuggable.js");
-    const original = debuggable.debuggablePromise;
-    new BridgeNetwork("net", { networkName: "net", subnet: "172.30.5.0/24" });
-    assert.equal(debuggable.debuggablePromise, original);
-    try {
-      dropPromiseTraces();
-      const promise = Promise.resolve(7);
-      assert.equal(await debuggable.debuggablePromise(promise, "context"), 7);
-      assert.equal(Reflect.get(promise, "_debugStackTrace"), "Error");
-      assert.match(String(new Error().stack), /sdk\.test\.ts/);
-    } finally {
-      debuggable.debuggablePromise = original;
+  it("get short traces only while a resource is constructed, even if the constructor throws", () => {
+    class Failing {
+      constructor() {
+        throw new Error("a transformation");
+      }
     }
+    const { stackTraceLimit } = Error;
+    assert.throws(() => construct(Failing), { stack: /^.*\n.*sdk\.test\.ts.*$/ });
+    assert.equal(Error.stackTraceLimit, stackTraceLimit);
   });
 
   it("keep their log functions and their engine client when a component is constructed", () => {
