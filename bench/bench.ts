@@ -17,6 +17,7 @@ import { probes } from "./probes.ts";
 import { releases } from "./releases.ts";
 import { start } from "./start.ts";
 import { swarm } from "./swarm.ts";
+import { readme } from "./template/readme.ts";
 import { template } from "./template/template.ts";
 
 async function containerTables(run: BenchmarkRun, sizes: readonly number[]): Promise<string> {
@@ -32,6 +33,7 @@ const BENCHMARKS: Readonly<Record<string, (run: BenchmarkRun) => Promise<string>
   deploy,
   releases,
   template,
+  readme,
   overlay: async (run) => report("The overlay lab", await overlay(run)),
   probes: async (run) => report("Probes for drift", await probes(run)),
   explain: async (run) => report("One answer", await explain(run)),

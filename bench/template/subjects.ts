@@ -24,7 +24,7 @@ export interface Subject {
   readonly site?: { readonly folder: string; readonly port: number };
 }
 
-const UP = "pulumi up --yes";
+export const UP = "pulumi up --yes";
 
 /** Creates a user with `template-hosts` from a released commit, or by default from this checkout. */
 export async function shopOwnerOn(
@@ -38,6 +38,15 @@ export async function shopOwnerOn(
   await createShop(owner, hosts, answers, `port${port}`);
   await owner.runs("pulumi config set --secret dbPassword a-password");
   return owner;
+}
+
+/** Returns the size of the file in which the backend keeps the owner's only stack of the template. */
+export async function stateKiBOf(owner: ShopOwner): Promise<number> {
+  const bytes = await owner.runs(
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: shell code
+    'cat "${PULUMI_BACKEND_URL#file://}"/.pulumi/stacks/shop/*.json | wc -c',
+  );
+  return Math.round(Number(bytes) / 1024);
 }
 
 export const templateOf = (name: string, owner: ShopOwner, port: number): Subject => ({

@@ -3,13 +3,20 @@ import { type BareHosts, makeBareHosts } from "../../test/support/hosts/bareHost
 import { NEWEST } from "../../test/support/released/releases.ts";
 import { compose } from "../../toolchain/compose.ts";
 import { runSetupSteps } from "../../toolchain/step.ts";
-import { type BenchmarkRun, type ComparedTool, compare, report } from "../compare.ts";
+import {
+  type BenchmarkRun,
+  type ComparedTool,
+  compare,
+  markdownTable,
+  report,
+} from "../compare.ts";
 import { type Relay, startRelay } from "./relay.ts";
 import {
   composeOverSsh,
   emptyProgram,
   type Subject,
   shopOwnerOn,
+  stateKiBOf,
   templateOf,
   writeGreeting,
 } from "./subjects.ts";
@@ -51,9 +58,12 @@ export async function template(benchmark: BenchmarkRun): Promise<string> {
       (subject) => (roundTripMs: number) => toolOf(subject, hosts, [first, second], roundTripMs),
     );
     const timings = await compare(benchmark, ROUND_TRIPS_MS, ...tools);
+    const [now, formerly] = [await stateKiBOf(owner), await stateKiBOf(formerOwner)];
+    const sizes = [now, formerly, (now / formerly).toFixed(3)];
     return [
       report("The template at a round trip of N ms", timings),
       report("Logins to the first host", timings, "count"),
+      `The state; KiB\n\n${markdownTable(["this checkout", "last release", "ratio"], [sizes])}`,
     ].join("\n\n");
   } finally {
     for (const cleanUp of cleanUps.reverse()) await cleanUp();

@@ -76,7 +76,8 @@ export async function runProbeStep(
   { engines, subject, trial, lines, last }: StepScript,
 ): Promise<string | undefined> {
   const record = [subjectLine(subject), ...(trial ? [trialLine(trial)] : [])];
-  const text = [...record, packed([...lines, "exit 0"].join("\n"))].join("\n");
+  const code = packed([...lines, "exit 0"].join("\n"), "workstation");
+  const text = [...record, code].join("\n");
   const script = secretIf(hasSecretLogin(engines), text);
   const result = await inTurn(async () => {
     for (const engine of engines) await openSharedLogin(engine.shell);

@@ -20,6 +20,6 @@ export function codeOf({ host, helpers }: HostScriptArgs, script: URL, source: s
   return cached(packedCodes, `${head}${source}`, () => {
     const needed = withoutUnusedFunctions(withoutEndComments(code));
     // The mark tells later runs that the script has the verb `holds`.
-    return `# ${PROBE_MARK}\n${packed(`${head}${needed}`)}`;
+    return `# ${PROBE_MARK}\n${packed(`${head}${needed}`, "host")}`;
   });
 }

@@ -56,11 +56,12 @@ describe("the code of our own steps", function () {
     }
   });
 
-  it("runs with its arguments and its exit code after packing, and not at all if damaged", async () => {
-    const script = packed(`echo "$1 '\\\\ é"; exit "$2"`);
-    const start = (input: string, code: string) => run("sh", ["-s", "up", code], { input });
-    assert.equal(await start(script, "0"), "up '\\ é");
-    await assert.rejects(start(script, "7"), { code: 7 });
-    await assert.rejects(start(script.replace(/.{8}' \|/, "AAAAAAAA' |"), "0"), { stdout: "" });
-  });
+  for (const machine of ["host", "workstation"] as const)
+    it(`runs on a ${machine} with its arguments after packing, and not at all if damaged`, async () => {
+      const script = packed(`echo "$1 '\\\\ é"; exit "$2"`, machine);
+      const start = (input: string, code: string) => run("sh", ["-s", "up", code], { input });
+      assert.equal(await start(script, "0"), "up '\\ é");
+      await assert.rejects(start(script, "7"), { code: 7 });
+      await assert.rejects(start(script.replace(/.{8}' \|/, "AAAAAAAA' |"), "0"), { stdout: "" });
+    });
 });
