@@ -1,6 +1,7 @@
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
+import { construct } from "../internal/pulumi/construct.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { waitsForOthers } from "../internal/pulumi/independent.ts";
 import { connection as pulumiConnection, unknown, valueIfKnown } from "../internal/pulumi/sdk.ts";
@@ -88,7 +89,8 @@ export class RemoteEngine extends pulumi.ComponentResource {
     const configuring = lastInChain(engineChainKey(args.host));
     const prepared = installation.then((found) => configuring.concat(found?.resource ?? []));
 
-    this.provider = new docker.Provider(
+    this.provider = construct(
+      docker.Provider,
       name,
       {
         host: pulumi.interpolate`ssh://${user}@${address}:${connection.port ?? 22}`,

@@ -1,7 +1,7 @@
-import type { Texts } from "../../internal/state/variables.ts";
-
 // A preview shows any change of a script as `~stdin`, and hides a secret script. So a step that may
 // interrupt something says in words what the update will do. This file has the common wording.
+
+type Texts = Readonly<Record<string, string>>;
 
 /** What a preview has planned for a script. */
 export interface Change {

@@ -17,8 +17,8 @@ export interface ProbeValues {
   readonly publicValues?: readonly string[];
 }
 
-const isSecretNow = (value: pulumi.Input<string> | undefined): Promise<boolean> =>
-  pulumi.isSecret(pulumi.output(value));
+const isSecretNow = async (value: pulumi.Input<string> | undefined): Promise<boolean> =>
+  typeof value === "object" && pulumi.isSecret(pulumi.output(value));
 
 /** Adds the names of the secrets to a script's variables, for the probes of later runs. */
 export function withSecretNames(variables: Variables, secretOutput: boolean): Variables {

@@ -129,6 +129,9 @@ function managerVariables(args: HostScriptArgs, host: Host): Variables {
   return identity !== undefined && livesOnCluster(args) ? ManagerRecord.write({ identity }) : {};
 }
 
+const isText = (value: unknown): value is string =>
+  typeof value === "string" && !value.includes("\0");
+
 /** A wrong name would turn the assignment into a command, whose error shows the value. */
 function checkedVariables(
   script: string,
@@ -142,8 +145,9 @@ function checkedVariables(
         `${subject}: expected a name of letters, digits and _, with no digit first`,
         parent,
       );
+    if (isText(value)) return value;
     return checked(parent, value, (text) =>
-      typeof text === "string" && !text.includes("\0")
+      isText(text)
         ? undefined
         : `${subject}: expected a string without NUL. Encode binary data, as with base64`,
     );

@@ -56,6 +56,8 @@ export async function valueWithUnknowns(output: pulumi.Output<unknown>): Promise
  * and its secret flag, so do not pass it on to a resource.
  */
 export async function valueIfKnown<T>(input: T): Promise<pulumi.Unwrap<T> | undefined> {
+  // An output costs some twenty promises.
+  if (typeof input !== "object") return input as pulumi.Unwrap<T>;
   const output = pulumi.output(input);
   const promise = internal<() => Promise<pulumi.Unwrap<T>>>(output, "promise");
   const [value, isKnown] = await Promise.all([
@@ -295,7 +297,12 @@ export async function disableDebuggerOfNode20(): Promise<void> {
  * Returns the URNs under which a resource may be recorded in the Pulumi state: the current URN, the
  * resource's aliases, and the URNs that follow from the aliases of its parents.
  */
-export async function possibleUrns(resource: pulumi.Resource): Promise<string[]> {
+export const possibleUrns = (resource: pulumi.Resource): Promise<readonly string[]> =>
+  cached(knownUrns, resource, () => findUrns(resource));
+
+const knownUrns = new WeakMap<pulumi.Resource, Promise<readonly string[]>>();
+
+async function findUrns(resource: pulumi.Resource): Promise<readonly string[]> {
   const own =
     (await valueIfKnown([
       resource.urn,

@@ -65,6 +65,7 @@ networks() {
 # Prints the subnet and a description of every route, address and policy rule of the host, from all
 # routing tables. Skips default routes, the interfaces listed in INTERFACES, and the addresses and
 # routes of Docker's bridges, which are read from standard input (the output of engine_blocks).
+# A throw route passes the packet to the next table, and so holds nothing.
 routes() {
   host_rules=$(ip -4 -oneline rule show) && host_routes=$(ip -4 -oneline route show table all) || return
   {
@@ -85,7 +86,6 @@ routes() {
       if (block ~ /^[0-9]/ && $1 != "not" && !/ (lookup (main|local|default)|goto [0-9]+|nop)( |$)/) print block, "a rule of this host (" $0 ")"
       next
     }
-    # A throw route passes the packet to the next table.
     $1 == "broadcast" || $1 == "throw" { next }
     {
       block = $1 ~ /^[a-z]/ ? $2 : $1

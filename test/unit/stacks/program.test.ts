@@ -379,13 +379,12 @@ describe("the Pulumi program", () => {
     assert.deepEqual([...ordered, "test5,test6", "test12,test13"].filter(isOrdered), ordered);
   });
 
-  it("exports the urls, checks and hosts outputs from index.ts", async () => {
+  it("exports the short outputs from index.ts", async () => {
     const { default: program } = await import("../../../index.ts");
     await recordResources(BASICS);
     const { urls, checks, hosts } = (await runtime.runInPulumiStack(program)) ?? assert.fail();
-    assert.deepEqual(hosts, {});
     assert.deepEqual(Object.keys(urls), ["web", "counter"]);
-    assert.ok(Array.isArray(checks) && checks.length > 0);
+    assert.deepEqual([checks, hosts], [undefined, undefined]);
   });
 
   it("registers components without inputs or dependencies of their own", async () => {
