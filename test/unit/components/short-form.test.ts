@@ -169,3 +169,29 @@ describe("the package's mocks", () => {
     assert.equal(printed, "");
   });
 });
+
+describe("the dependencies of a swarm", () => {
+  async function dependenciesOf(size: number) {
+    const numbers = Array.from({ length: size }, (_, index) => index + 1);
+    const hosts = Object.fromEntries(numbers.map((each) => [`n${each}`, hostAt(`10.0.0.${each}`)]));
+    const { requests } = await mocked(() => {
+      for (const [name, host] of Object.entries(hosts)) new dockernet.DockerEngine(name, { host });
+      new dockernet.SwarmCluster("swarm", { hosts });
+    });
+    const namesIn = (urns: string[]) => urns.map((urn) => urn.split("::").at(-1));
+    return new Map(requests.map((each) => [each.getName(), namesIn(each.getDependenciesList())]));
+  }
+
+  it("grow in proportion to the hosts, and a node still waits for all guards", async function () {
+    this.timeout(60_000);
+    const [few, many] = [await dependenciesOf(4), await dependenciesOf(12)];
+    const count = (lists: typeof few) => [...lists.values()].flat().length;
+    assert.ok(count(many) <= 3.5 * count(few), `${count(few)} and ${count(many)}`);
+    for (const node of ["swarm-n1", "swarm-n4"])
+      assert.ok(few.get(node)?.includes("swarm-guarded"));
+    assert.deepEqual(
+      few.get("swarm-guarded")?.sort(),
+      [1, 2, 3, 4].map((each) => `swarm-guard-of-n${each}`),
+    );
+  });
+});
