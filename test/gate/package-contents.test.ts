@@ -253,7 +253,9 @@ describe("the npm package", function () {
 
   it("cites the manual only by paths that exist where the package is installed", () => {
     const citations = globSync(join(installed.unpacked, "dist/**/*.{js,cjs}")).flatMap((module) => [
-      ...readFileSync(module, "utf8").matchAll(/(manualPage\(")?(docs\/[\w./-]+\.md)/g),
+      ...readFileSync(module, "utf8")
+        .replaceAll(/^ *(\/\/|\/?\*).*/gm, "")
+        .matchAll(/(manualPage\(")?(docs\/[\w./-]+\.md)/g),
     ]);
     assert.notEqual(citations.length, 0);
     for (const [, call, page] of citations) {

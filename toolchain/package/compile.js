@@ -44,6 +44,7 @@ async function bundleModules() {
     outdir: compiled,
     bundle: true,
     splitting: true,
+    keepNames: true,
     chunkNames: "[hash]",
     packages: "external",
     format: "esm",
