@@ -9,7 +9,9 @@ MARK='<dockernet:probe>'
 # one line with NUMBER, the result (`holds`, `drifted`, `lost` or `unknown`) and the reason.
 run_probe() {
   local output exit_code result
-  output=$(timeout -k 1 "${LIMIT_SEC:?}" sh -s -- holds 2>&1)
+  # shellcheck disable=SC2016 # As `sh -s`, bash would read the script byte by byte.
+  local run_input='dockernet_input=$(cat) && eval "$dockernet_input"'
+  output=$(timeout -k 1 "${LIMIT_SEC:?}" sh -c "$run_input" sh holds 2>&1)
   exit_code=$?
   result=$(print_probe_result "$output" "$exit_code")
   # Truncate the line so that it is written atomically, and cannot interleave with the lines of

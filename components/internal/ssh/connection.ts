@@ -15,6 +15,8 @@ import { type LoginResponse, responseIn } from "./response.ts";
 // question at a time (MaxSessions).
 
 const SERVE = readScriptWithoutComments(new URL("serve.sh", import.meta.url));
+/** As `sh -s`, bash would read the script byte by byte, which takes a millisecond per kilobyte. */
+const RUN_INPUT = `sh -c 'dockernet_input=$(cat) && eval "$dockernet_input"'`;
 /** Ends a login whose shell hangs. ssh gives up much earlier on a host that is off. */
 const LOGIN_MS = 30_000;
 const KEPT_CHARACTERS = 4000;
@@ -104,7 +106,7 @@ export class Connection {
     this.lastNumber += 1;
     const number = this.lastNumber;
     const relay = onLine ? "by_line" : "in_pieces";
-    const command = sudo ? "sudo -n sh -s" : "sh -s";
+    const command = sudo ? `sudo -n ${RUN_INPUT}` : RUN_INPUT;
     this.ssh.stdin.write(`printf '%s' ${quote(input)} | ask ${number} ${relay} ${command} &\n`);
     return new Promise<Buffer>((resolve, reject) => {
       this.pending.set(number, { answer: new Answer(onLine), resolve, reject });
