@@ -13,7 +13,7 @@ import { OwnerRecord } from "../internal/state/records/script.ts";
 import type { EtcdMemberPlace, EtcdSettings } from "./args/args.ts";
 import { type ConfiguredMember, type MemberIdentity, memberLine } from "./args/settings.ts";
 import type { IssuedCertificate } from "./certificates/certificates.ts";
-import { describeMemberChange } from "./members/changes.ts";
+import { describeMemberChange, type Foresight } from "./members/changes.ts";
 import type { Roster } from "./members/rosterRules.ts";
 
 export type { EtcdMemberPlace, EtcdSettings };
@@ -67,7 +67,7 @@ export interface EtcdMemberArgs extends Omit<EtcdSettings, "source" | "enableV2"
    * trusts for peers and clients. Undefined without TLS.
    */
   readonly issued: IssuedCertificate | undefined;
-  readonly renewsCertificates: (() => Promise<boolean>) | undefined;
+  readonly foresee: () => Promise<Foresight>;
 }
 
 /**
@@ -130,8 +130,7 @@ export class EtcdMember extends pulumi.ComponentResource {
         hasExisted: args.hasExisted,
         timeoutSec: MEMBER_TIMEOUT_SEC,
         expected: "[A-Za-z0-9-]+: etcd 3[.0-9]+, configuration [0-9a-f]{12}|copy /.+",
-        describeChange: async (change) =>
-          describeMemberChange(change, (await args.renewsCertificates?.()) ?? false),
+        describeChange: async (change) => describeMemberChange(change, await args.foresee()),
       },
       childOptions(opts, { parent: this, dependsOn: args.startsAfter }),
     );

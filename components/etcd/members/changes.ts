@@ -23,11 +23,16 @@ const RESTARTING = {
 };
 const FLAGS = EtcdMemberRecord.variables("flags");
 
-/**
- * `renewsCertificates` comes from the certificates' step, because a preview that only changes the
- * members does not know the certificates either.
- */
-export function describeMemberChange(change: Change, renewsCertificates: boolean): string[] {
+/** What the cluster's other steps will do. A preview does not know the outputs of a step that runs. */
+export interface Foresight {
+  readonly renewsCertificates: boolean;
+  readonly mayRecover: boolean;
+}
+
+export function describeMemberChange(
+  change: Change,
+  { renewsCertificates, mayRecover }: Foresight,
+): string[] {
   const member = `etcd member ${change.before.NAME}`;
   if (change.operation === "create") return [];
   if (change.operation === "replace") return [`will create ${member} anew, without its data`];
@@ -36,7 +41,7 @@ export function describeMemberChange(change: Change, renewsCertificates: boolean
     ...changedSettings(change, RESTARTING),
     ...changedSource(change),
     ...(renewsCertificates ? [{ text: "new certificates", isCertain: true }] : []),
-    ...recoveryOf(change),
+    ...(mayRecover ? recoveryOf(change) : []),
   ];
   return interruptionLines(change, `restart ${member}`, causes, effectOnWrites(change));
 }

@@ -14,7 +14,7 @@ export function startMembers(
   cluster: Cluster,
   token: pulumi.Output<string>,
   certificates: Certificates | undefined,
-  { roster, rosterDigest, chosen, compaction }: Membership,
+  { roster, rosterDigest, chosen, compaction, mayRecover }: Membership,
 ): EtcdMember[] {
   const { name, identities, installation, supervisor, owner, options } = cluster;
   const sharedArgs = {
@@ -34,7 +34,10 @@ export function startMembers(
     recovery: roster.recovery,
     chosen,
     slowness: slownessVariable(cluster),
-    renewsCertificates: certificates?.areRenewed,
+    foresee: async () => ({
+      renewsCertificates: (await certificates?.areRenewed()) ?? false,
+      mayRecover: await mayRecover(),
+    }),
   };
   const declare = (declared: EtcdClusterMember, chosenFirst?: EtcdMember): EtcdMember => {
     const { memberName, host } = declared;

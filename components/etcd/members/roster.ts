@@ -32,6 +32,8 @@ export interface Membership {
   /** The name of the member whose data goes on by the user's choice, or empty. */
   readonly chosen: pulumi.Output<string>;
   readonly compaction: pulumi.Output<string>;
+  /** Tells a preview, which does not know a changed roster, whether a recovery may follow. */
+  readonly mayRecover: () => Promise<boolean>;
 }
 
 /**
@@ -61,6 +63,7 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
       script: RECORD,
       variables,
       expected,
+      determinedBy: EtcdRosterRecord.variables("text"),
       describeChange: (change) => describeLeavers(change, names),
     },
     options,
@@ -72,6 +75,7 @@ export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): M
     rosterDigest: recorded.apply(digestOfRoster),
     chosen: roster.apply(chosenMember),
     compaction: history.compaction,
+    mayRecover: async () => (await valueIfKnown(decision))?.next.recovery !== "",
   };
 }
 

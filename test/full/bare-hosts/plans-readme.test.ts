@@ -50,7 +50,9 @@ describe("saved plans of the README's own program", function () {
   });
 
   it("apply for new flags of etcd, and the preview names the flags, the members and the pause", async () => {
-    await addEtcdArguments('flags: { "snapshot-count": "5000", "max-txn-ops": "256" }');
+    await addEtcdArguments(
+      'flags: { "snapshot-count": "5000", "max-txn-ops": "256" }, compaction: "2h"',
+    );
     const lines = announced(await applyPlan(owner));
     assert.equal(lines.length, 2, lines.join("\n"));
     for (const [index, line] of lines.entries())
@@ -77,7 +79,7 @@ describe("saved plans of the README's own program", function () {
 
   it("apply for another version of the package's scripts, which restarts nothing and says so", async () => {
     const before = await etcdProcesses();
-    await owner.runs("echo 'NEWER=yes' >>node_modules/dockernet/dist/host/library/prelude.sh");
+    await owner.runs("sed -i '$i NEWER=yes' node_modules/dockernet/dist/host/script/verbs.sh");
     assert.match(announced(await applyPlan(owner)).join("\n"), /^restarts nothing.*dockernet\)$/);
     assert.deepEqual(await etcdProcesses(), before);
   });

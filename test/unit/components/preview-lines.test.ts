@@ -41,8 +41,9 @@ describe("what a preview says", () => {
       SOURCE: "archive",
       VERSION: "3.5.0",
     };
-    const linesFor = (changed: Variables, more?: Partial<Change>, renews = false) =>
-      describeMemberChange(changeOf(MEMBER, changed, more), renews);
+    const CALM = { renewsCertificates: false, mayRecover: false };
+    const linesFor = (changed: Variables, more?: Partial<Change>, foresight = {}) =>
+      describeMemberChange(changeOf(MEMBER, changed, more), { ...CALM, ...foresight });
 
     it("names the new, changed and removed flags, and no other flag", () => {
       const FLAGS = "--max-txn-ops=256 --snapshot-count=5";
@@ -63,7 +64,7 @@ describe("what a preview says", () => {
       const three = { ...MEMBER, MEMBERS: "one=a,two=b,three=c" };
       const port = { CLIENT_PORT: "1" };
       const effect = (before: Variables, changed: Variables) =>
-        describeMemberChange(changeOf(before, { ...port, ...changed }), false);
+        describeMemberChange(changeOf(before, { ...port, ...changed }), CALM);
       assertLines(effect(MEMBER, {}), /clientPort.*writes pause/);
       assertLines(effect(MEMBER, { MEMBERS: three.MEMBERS }), /writes pause/);
       assertLines(effect(three, { MEMBERS: MEMBER.MEMBERS }), /writes pause/);
@@ -72,13 +73,22 @@ describe("what a preview says", () => {
 
     it("tells a rotation from a new version of the scripts", () => {
       const unknownKey = { unknown: ["KEY"] };
-      assertLines(linesFor({}, unknownKey, true), /^will restart .*certificates/);
+      assertLines(
+        linesFor({}, unknownKey, { renewsCertificates: true }),
+        /^will restart .*certificates/,
+      );
       assertLines(linesFor({}, unknownKey), NOTHING);
       assertLines(linesFor({}, { hasNewCode: true }), /^restarts nothing .*version/);
     });
 
     it("says `may` for a value that is not known yet", () => {
       assertLines(linesFor({}, { unknown: ["ADDRESS"] }), /^may restart .*address/);
+    });
+
+    it("announces a recovery only if the changed roster may ask for a recovery", () => {
+      const newRoster = { unknown: ["ALONE"] };
+      assertLines(linesFor({}, newRoster), NOTHING);
+      assertLines(linesFor({}, newRoster, { mayRecover: true }), /^may restart .*recovery/);
     });
 
     it("names a new version of etcd, a replacement and a leaver", () => {
