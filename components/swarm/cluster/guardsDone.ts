@@ -16,7 +16,9 @@ export function declareGuardsDone(
   // Pulumi orders deletions only through resources that it deletes too. So the step is replaced when
   // the nodes change, and a node then leaves before the other guards stop admitting the node.
   const triggers = [...guards.keys()].map(({ nodeName }) => nodeName).sort();
-  const options = { parent: cluster, dependsOn: [...guards.values()], deleteBeforeReplace: false };
+  const dependsOn = [...guards.values()];
+  // The step holds nothing, and must not keep a protected swarm from getting a node.
+  const options = { parent: cluster, dependsOn, deleteBeforeReplace: false, protect: false };
   const done = construct(local.Command, `${name}-guarded`, { triggers }, options);
   return (node) => [done, guards.get(node) ?? []].flat();
 }
