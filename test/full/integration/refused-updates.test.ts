@@ -47,14 +47,12 @@ describe("an environment whose port is taken", function () {
     assert.ok(failures(await lab.verify()).includes("6.2-http"));
   });
 
-  it("passes its checks and exports all outputs once the port is free", async () => {
+  it("passes its checks and exports its URLs once the port is free", async () => {
     occupied.release();
     await lab.stack.up();
     assert.deepEqual(failures(await lab.verify()), []);
-    assert.deepEqual(
-      JSON.parse(await plainPulumi(lab, ["stack", "output", "--json"])),
-      await lab.outputs(),
-    );
+    const { urls } = await lab.outputs();
+    assert.deepEqual(JSON.parse(await plainPulumi(lab, ["stack", "output", "--json"])), { urls });
     await unchanged(lab);
   });
 });

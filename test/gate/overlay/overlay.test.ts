@@ -151,7 +151,7 @@ describe("an environment with the overlay lab, on practice nodes", function () {
   });
 
   it("exports the public host keys but no private key in its outputs", async () => {
-    const outputs = JSON.stringify(await lab.stack.outputs());
+    const outputs = JSON.stringify([await lab.stack.outputs(), await lab.outputs()]);
     assert.doesNotMatch(outputs, /PRIVATE KEY/);
     assert.match(outputs, /"hostKey":"ssh-ed25519 /);
   });
