@@ -1,4 +1,5 @@
 import {
+  chainedWithAnd,
   type Finding,
   isInside,
   networkOf,
@@ -66,7 +67,7 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
     const hidden = others.find(({ dev }) => dev !== device.name);
     if (network && hidden && path.ending === "no-neighbour")
       return [await overlap(netns, network.name, hidden)];
-    const attached = interfacesOnSubnetOf(netns, destination);
+    const attached = await linksTo(graph, netns, destination);
     const [link] = attached;
     if (!link || (attached.includes(device) && route.gateway === undefined)) continue;
     return [await diversion(graph, hop, route, link)];
@@ -87,6 +88,22 @@ export async function wrongRoutes(graph: NamespaceGraph, path: Path): Promise<Fi
   return ending === "no-neighbour" ? hiddenByOwnNetwork(graph, path) : [];
 }
 
+/**
+ * Returns the interfaces behind which an address may be. If several interfaces of a host have the
+ * subnet of a container's address, only the bridge of the container's network leads to it.
+ */
+async function linksTo(graph: NamespaceGraph, netns: Netns, address: string): Promise<Interface[]> {
+  const attached = interfacesOnSubnetOf(netns, address);
+  if (netns.kind !== "host" || attached.length < 2) return attached;
+  const owners = await containersAt(graph, netns.host, [address]);
+  for (const device of attached) {
+    const network = await graph.networkOf({ netns, device });
+    if (network && owners.some(({ addresses }) => addresses[network.name] === address))
+      return [device];
+  }
+  return attached;
+}
+
 async function specificRoutes(netns: Netns, destination: string): Promise<Route[]> {
   const routes = await routesCovering(netns, destination);
   return routes.filter(({ dst, type }) => dst !== "default" && type === "unicast");
@@ -103,7 +120,7 @@ export async function divertedFromContainer(
   for (const hop of path?.hops ?? []) {
     const { netns, device, route, flow } = hop;
     if (!route || route.type === "local") continue;
-    const attached = interfacesOnSubnetOf(netns, flow.destination);
+    const attached = await linksTo(graph, netns, flow.destination);
     const [link] = attached;
     if (!link || attached.includes(device)) continue;
     const owners = await containersAt(graph, netns.host, [flow.destination]);
@@ -121,6 +138,8 @@ async function diversion(
 ): Promise<Finding> {
   const { netns, device, flow } = hop;
   const { destination } = flow;
+  const forgotten = await forgottenBridgeFault(graph, hop, link);
+  if (forgotten) return forgotten;
   const taken = (await specificRoutes(netns, destination)).find(
     ({ dev, gateway }) => dev === device.name && gateway === route.gateway,
   );
@@ -139,6 +158,39 @@ async function diversion(
   });
   const advice = temporaryAdvice(netns, "network", sh`ip route replace ${direct}`);
   return problem("route-wrong", what, advice);
+}
+
+/** Matches the name that Docker derives for a bridge from its network's id. */
+const DOCKER_BRIDGE_NAME = /^br-[\da-f]{12}$/;
+
+/**
+ * Reports that a packet for `link` leaves by a bridge that Docker has created and then forgotten,
+ * as after the loss of its data folder. A bridge with ports may belong to a second engine, and does
+ * not count.
+ */
+async function forgottenBridgeFault(
+  graph: NamespaceGraph,
+  { netns, device, flow }: Hop,
+  link: Interface,
+): Promise<Finding | undefined> {
+  const network = await graph.networkOf({ netns, device: link });
+  const { networks } = await graph.hostNamespaces(netns.host);
+  const forgotten = interfacesOnSubnetOf(netns, flow.destination).filter(
+    ({ kind, name }) =>
+      kind === "bridge" &&
+      DOCKER_BRIDGE_NAME.test(name) &&
+      !networks.some(({ bridge }) => bridge === name) &&
+      !netns.interfaces.some(({ master }) => master === name),
+  );
+  if (!network || !forgotten.includes(device)) return undefined;
+  const names = forgotten.map(({ name }) => name);
+  const what =
+    `the route of ${netns.name} to ${flow.destination} leads to ${device.name} instead of ` +
+    `${link.name}, the bridge of the network ${network.name}; ` +
+    `Docker has forgotten ${names.join(" and ")}, with the same subnet`;
+  // With one bridge deleted, the route of the next forgotten bridge would come first.
+  const deletions = names.map((name) => sh`ip link delete dev ${name}`);
+  return problem("bridge-forgotten", what, commandIn(netns, chainedWithAnd(deletions)));
 }
 
 /** Returns the link's subnet that contains `address`, if the link belongs to a Docker network. */
