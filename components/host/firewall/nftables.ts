@@ -246,6 +246,8 @@ function formatNft(part: unknown): string {
       const address = [fields.addr, fields.port].map(formatNft).filter(Boolean).join(":");
       return `${kind} to ${address}`;
     }
+    case "redirect":
+      return fields.port === undefined ? kind : `${kind} to :${formatNft(fields.port)}`;
     default:
       return kind;
   }

@@ -31,8 +31,14 @@ export function readFirewall(facts: Facts): Firewall | undefined {
   // nft also lists the tables of iptables-nft, so skip those tables to avoid duplicate rules.
   const listed = tablesIn(facts.all("rules.nft")).map((table) => `ip ${table}`);
   const isUnlisted = ({ table }: { readonly table: string }): boolean => !listed.includes(table);
+  const placed = native.chains.map((chain, place) => ({ ...chain, place }));
+  const places = new Map(placed.map(({ table, name, place }) => [`${table} ${name}`, place]));
+  const nftChains = nft.chains.map((chain) => ({
+    ...chain,
+    place: places.get(`ip ${chain.table} ${chain.name}`),
+  }));
   return {
-    chains: [...nft.chains, ...legacy.chains, ...native.chains.filter(isUnlisted)],
+    chains: [...nftChains, ...legacy.chains, ...placed.filter(isUnlisted)],
     rules: [
       ...withNativeRules(nft.rules, native.rules),
       ...legacy.rules,

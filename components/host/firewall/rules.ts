@@ -75,6 +75,11 @@ export interface Chain {
   /** The chain's hook priority. Set only for an nftables chain that is attached to a hook. */
   readonly prio?: number | undefined;
   /**
+   * The chain's place in nft's list, which has older tables first. Undefined if nft does not list
+   * the chain.
+   */
+  readonly place?: number | undefined;
+  /**
    * The number of packets that the chain's default policy has been applied to. Only iptables counts
    * these packets.
    */

@@ -1,9 +1,9 @@
 import { isIPv4 } from "node:net";
 import pMap from "p-map";
-import { type Finding, problem, sh, withHostInFixes } from "../../../components/internal/index.ts";
+import { problem, sh } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import { pausedFaults } from "../faults/containerState.ts";
+import { diagnosePausedContainers } from "../faults/containerState.ts";
 import { containersAt, hostOfContainer } from "../trace/containers.ts";
 import type { PathEndpoint } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
@@ -136,14 +136,3 @@ function ofBothFamilies(
       : { ...problem("ipv6-first", what, ofSix.fix), isPlaced: ofSix.isPlaced };
   return mergeDiagnoses(both, { faults: [fault] });
 }
-
-/**
- * Reports the paused containers in a namespace. Probes cannot detect a pause, because the kernel
- * still responds to pings and TCP handshakes.
- */
-export const diagnosePausedContainers = (netns: Netns | undefined): { faults: Finding[] } => ({
-  faults:
-    netns?.kind === "container"
-      ? withHostInFixes(netns.host.on, netns.containers.flatMap(pausedFaults))
-      : [],
-});

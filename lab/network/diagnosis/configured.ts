@@ -3,7 +3,7 @@ import type { Finding } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { hasAddress } from "../../hosts/observe.ts";
-import { stoppedFaults } from "../faults/containerState.ts";
+import { diagnosePausedContainers, stoppedFaults } from "../faults/containerState.ts";
 import type { Inventory } from "../inventory.ts";
 import { containersAt, hostOfContainer } from "../trace/containers.ts";
 import { nearestAddress, type PathEndpoint } from "../trace/ends.ts";
@@ -12,7 +12,6 @@ import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { flowOf, isLoopback } from "../trace/path.ts";
 import { RecordedNamespaceGraph } from "../trace/recordedNamespaceGraph.ts";
 import { proxiedFlow } from "../trace/trace.ts";
-import { diagnosePausedContainers } from "./addresses.ts";
 import {
   DOCKER_HOST_ALIAS,
   hostNameMissing,
@@ -110,13 +109,11 @@ async function arrivalFaults(
   if (apart.length > 0 || !address || service.port === undefined) return apart;
   const flow = flowOf(address, service);
   const proxied = await proxiedFlow({ ending: "delivered", at, flow });
-  if (proxied)
-    return socketCauses(graph, at, {
-      at: await graph.ofContainer(at.host, proxied.container),
-      flow: proxied.flow,
-    });
+  const arrival = proxied
+    ? { at: await graph.ofContainer(at.host, proxied.container), flow: proxied.flow }
+    : { at, flow };
   return firstFindingsOf(
-    () => diagnosePausedContainers(at).faults,
-    () => socketCauses(graph, from, { at, flow }),
+    () => diagnosePausedContainers(arrival.at).faults,
+    () => socketCauses(graph, proxied ? at : from, arrival),
   );
 }

@@ -9,15 +9,17 @@ import { stoppedFaults } from "../faults/containerState.ts";
 import { findNamed } from "../trace/named.ts";
 import { type NamespaceGraph, nicNamed } from "../trace/namespaceGraph.ts";
 import { flowOf, isLoopback } from "../trace/path.ts";
+import { publicationOn } from "../trace/published.ts";
 import { traceArrival } from "../trace/trace.ts";
 import { unpublishedListenerFaults } from "./causes/sockets.ts";
-import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
+import { type Diagnosis, mergeDiagnoses, probeLastLink } from "./reach.ts";
 import type { TargetService } from "./service.ts";
 import { diagnoseWithoutProbes } from "./unsent.ts";
 
 /**
  * Diagnoses whether a client on another machine can reach a port of this host or a container's
- * published port. Reads routes, firewall rules and sockets, and sends no packets.
+ * published port. Reads routes, firewall rules and sockets, and sends no packet to the client. Only
+ * the link from the host to the container is probed.
  */
 export async function reachFromOutside(
   graph: NamespaceGraph,
@@ -105,7 +107,9 @@ async function arriveAt(
       return { ...found, faults: [named] };
     }
   }
-  return mergeDiagnoses(found, {
+  const publication = found.faults.length === 0 ? await publicationOn(graph, path) : undefined;
+  const lastLink = await probeLastLink(graph, publication, found.paths.at(-1) ?? path);
+  return mergeDiagnoses(found, lastLink, {
     untested: ["routers and firewalls before this host, such as a cloud's security group"],
   });
 }

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { type Finding, nodeId, problem, sh } from "../../../components/internal/index.ts";
 import { nameInTopology, SERVICE_LABEL } from "../../hosts/containers.ts";
 import { ignoreProbeError } from "../../hosts/probeError.ts";
-import { stoppedFaults } from "../faults/containerState.ts";
+import { diagnosePausedContainers, stoppedFaults } from "../faults/containerState.ts";
 import { containersAt } from "../trace/containers.ts";
 import {
   destinationBetween,
@@ -11,7 +11,7 @@ import {
   sharedNetworks,
 } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
-import { diagnosePausedContainers, reachAddresses, reachTarget } from "./addresses.ts";
+import { reachAddresses, reachTarget } from "./addresses.ts";
 import { likeliestContainerNamed, unresolvedContainerFaults } from "./causes/names.ts";
 import { networkIsolationFaults } from "./causes/networks.ts";
 import { firstFindingsOf } from "./firstOf.ts";

@@ -1,10 +1,13 @@
 import { distinctFindings, type Finding } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
+import { diagnosePausedContainers } from "../faults/containerState.ts";
 import { isMisrouted } from "../trace/ends.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import type { Path } from "../trace/path.ts";
+import { natTargetOf, type Publication, publicationOn } from "../trace/published.ts";
 import { type ProxiedFlow, proxiedFlow, trace } from "../trace/trace.ts";
+import { divertedPortFaults } from "./causes/divertedPorts.ts";
 import {
   bottleneckFaults,
   bottleneckOf,
@@ -91,28 +94,34 @@ export async function reach(
   from: Netns,
   target: Target,
 ): Promise<Diagnosis> {
-  const { address, netns: to, port } = target;
+  const { address, port } = target;
   const connect = port === undefined ? undefined : tcpProbe(address, port, target.isProxied);
   const ping = pingProbe(address);
   const path = await trace(graph, from, (connect ?? ping).flow);
-  const proxied = await proxiedFlow(path);
-  if (to && isMisrouted(path, to)) {
-    return mergeDiagnoses({
-      paths: [path],
-      rows: [["not sent", `packets to ${address} would not go to ${to.name}`]],
-      faults: await causesOfMisroutedPath(graph, from, to, path),
-    });
-  }
+  const notSent = ({ name }: { readonly name: string }, faults: readonly Finding[]) => {
+    const rows = [["not sent", `packets to ${address} would not go to ${name}`]];
+    return mergeDiagnoses({ paths: [path], rows, faults });
+  };
+  const publication = await publicationOn(graph, path);
+  const diverted = await divertedPortFaults(path, publication);
+  if (publication && diverted.length > 0) return notSent(publication.container, diverted);
+  const to = natTargetOf(publication) ?? target.netns;
+  if (to && isMisrouted(path, to))
+    return notSent(to, await causesOfMisroutedPath(graph, from, to, path));
 
-  const connection = { graph, from, target, path };
+  const connection = { graph, from, target: { ...target, netns: to }, path };
   const { sent, ignoresPings } = await sendProbes(connection, connect, ping);
   const probed = await judgeProbes(connection, sent);
   if (probed.faults.length > 0) return probed;
 
   const untested = await untestedBy(connection, ignoresPings);
   const faults = await latentFaults(connection);
-  const behindProxy = proxied ? await reachBehindProxy(connection, proxied) : {};
-  return mergeDiagnoses(probed, { untested, faults }, behindProxy);
+  const proxied = await proxiedFlow(path);
+  const behindPort = proxied
+    ? await reachBehindProxy(connection, proxied)
+    : await probeLastLink(graph, publication, path);
+  const paused = diagnosePausedContainers(publication?.netns);
+  return mergeDiagnoses(probed, { untested, faults }, behindPort, paused);
 }
 
 /**
@@ -207,6 +216,36 @@ async function reachBehindProxy(
     netns,
     isProxied: true,
   });
+}
+
+/**
+ * Matches the ids of findings that depend on the sender's address, or on the chains that the
+ * sender's packets pass. The host's probe says nothing about these for a published port's client.
+ */
+const OF_ONE_SENDER = /^(firewall-|engine-|route-|source-ports$|port-guard$|bridge-filter$)/;
+
+/**
+ * Probes the container behind a published TCP port from its host, over the bridge and the veth pair
+ * that every client's packets cross. A client's own pings end at the host, and a client on another
+ * machine sends no probe at all.
+ */
+export async function probeLastLink(
+  graph: NamespaceGraph,
+  publication: Publication | undefined,
+  { at, flow }: Path,
+): Promise<Partial<Diagnosis>> {
+  if (!publication || at !== publication.netns || flow.protocol !== "tcp") return {};
+  const { root, container } = publication;
+  const target = { address: flow.destination, port: flow.port, netns: at };
+  const { rows, faults, loss, unsent } = await reach(graph, root, target).catch(notProbed);
+  const hindrance = unsent ?? faults.find(({ id }) => OF_ONE_SENDER.test(id))?.what;
+  if (hindrance !== undefined)
+    return { untested: [`the link to ${container.name}, because ${hindrance}`] };
+  return {
+    rows: [["also probed", `from ${root.name} to ${container.name}`], ...rows],
+    faults,
+    loss,
+  };
 }
 
 const sendAll = (probes: readonly Probe[], send: (probe: Probe) => Promise<ProbeAnswer>) =>

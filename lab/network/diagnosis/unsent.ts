@@ -6,17 +6,22 @@ import {
 } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
+import { diagnosePausedContainers } from "../faults/containerState.ts";
+import { isMisrouted } from "../trace/ends.ts";
 import { firewallTraversalsOf, obstaclesIn } from "../trace/firewall.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { describePathEnding, interfacePhrase, type Path } from "../trace/path.ts";
+import { natTargetOf, publicationOn } from "../trace/published.ts";
 import { proxiedFlow, trace, traceOutsideReply, traceReply } from "../trace/trace.ts";
+import { divertedPortFaults } from "./causes/divertedPorts.ts";
 import { missingEngineRuleFaults } from "./causes/engineRules.ts";
 import { downLinks } from "./causes/links.ts";
-import { networkIsolationFaults } from "./causes/networks.ts";
+import { isolationOnPath } from "./causes/networks.ts";
 import { deadEnd, divertedFromContainer, forwardingOff, wrongRoutes } from "./causes/routes.ts";
 import { describeFirewallDrop } from "./causes/rules.ts";
 import { socketCauses } from "./causes/sockets.ts";
 import { judgeTrackedFlows } from "./causes/staleFlows.ts";
+import { wiringFaults } from "./causes/wiring.ts";
 import { bypassTunnelAdvice } from "./exposingFixes.ts";
 import { firstFindingsOf } from "./firstOf.ts";
 import { type Diagnosis, mergeDiagnoses } from "./reach.ts";
@@ -41,14 +46,18 @@ export async function diagnoseWithoutProbes(
   ]);
   const obstacle = obstacles.find(({ isCertain }) => isCertain);
   const isOut = !from && reply?.hops.some(({ device }) => device === request.hops[0]?.device);
-  const broken = (isOut ? [request] : paths).find(
-    ({ ending }) => ending !== "delivered" && ending !== "leaves",
-  );
+  const publication = await publicationOn(graph, request);
+  const meant = natTargetOf(publication);
+  const isDeadEnd = ({ ending }: Path) => ending !== "delivered" && ending !== "leaves";
+  const broken =
+    meant && isMisrouted(request, meant) ? request : (isOut ? [request] : paths).find(isDeadEnd);
   const faults = await firstFindingsOf(
+    () => divertedPortFaults(request, publication),
     () =>
       from && (obstacle || broken)
-        ? networkIsolationFaults(graph, from, to, { target: request.flow.destination })
+        ? isolationOnPath(graph, from, to, request, request.flow.destination)
         : [],
+    () => (broken ? wiringFaults(graph, [from, to, meant]) : []),
     () => downLinks(request.hops),
     () => forwardingOff(request),
     () => divertedFromContainer(graph, request),
@@ -59,6 +68,7 @@ export async function diagnoseWithoutProbes(
     () => (broken ? wrongRoutes(graph, broken) : []),
     () => (broken ? deadEnd(graph, broken) : []),
     () => (!from && reply && !isOut ? [strayReply(request, reply)] : []),
+    () => diagnosePausedContainers(publication?.netns).faults,
   );
   const untested = [
     ...obstacles.map(
@@ -66,7 +76,7 @@ export async function diagnoseWithoutProbes(
         `whether ${rule?.text ?? `the policy of ${base.table} ${base.name}`} drops the packet`,
     ),
     ...(to ? [] : [`the rest of the way: ${describePathEnding(request)}`]),
-    "real packets, since none was sent",
+    "real packets from the sender, which has sent none",
   ];
   const proxied = faults.length === 0 ? await proxiedFlow(request) : undefined;
   const rest = proxied

@@ -1,9 +1,5 @@
-import { type Finding, problem, withHostInFixes } from "../../../components/internal/index.ts";
+import { type Finding, problem } from "../../../components/internal/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
-import { ignoreProbeError } from "../../hosts/probeError.ts";
-import type { ObservedHost } from "../../hosts/session.ts";
-import { driverOf } from "../drivers/drivers.ts";
-import { cableFaults } from "../faults/cable.ts";
 import type { NamespaceGraph } from "../trace/namespaceGraph.ts";
 import { describePathEnding, flowInWords, type Path } from "../trace/path.ts";
 import { traceOutsideReply } from "../trace/trace.ts";
@@ -17,7 +13,7 @@ import {
   wrongArpOrFdbFaults,
 } from "./causes/links.ts";
 import { sharedMacs } from "./causes/macs.ts";
-import { networkIsolationFaults } from "./causes/networks.ts";
+import { isolationOnPath } from "./causes/networks.ts";
 import {
   deadEnd,
   divertedFromContainer,
@@ -28,6 +24,7 @@ import {
 import { dropsIn, rewritingRules } from "./causes/rules.ts";
 import { usedUpSourcePorts } from "./causes/sourcePorts.ts";
 import { lanBehindTunnel } from "./causes/tunnels.ts";
+import { wiringFaults } from "./causes/wiring.ts";
 import type { TracedProbe } from "./experiment.ts";
 import { firstFindingsOf } from "./firstOf.ts";
 import { describeLoss } from "./loss.ts";
@@ -55,19 +52,14 @@ export function causesOfFailedProbe(
   // A missing Docker MASQUERADE rule can explain the failure only if the packet leaves the hosts
   // that can be inspected, or if the reply has no route back to the sender.
   const needsNat = request.ending === "leaves" || (broken === reply && reply !== undefined);
-  const asked = { target: probe.flow.destination, port: request.flow.port };
   const router = request.hops.findLast(({ route }) => route)?.netns;
   return firstFindingsOf(
     () => (tried.answer.lacksSource ? usedUpSourcePorts(from, probe.flow) : []),
     () => dropped("firewall-rule"),
     () => (probe.size && sender ? smallMtuFaults(graph, hops, sender, probe.size) : []),
-    () => networkIsolationFaults(graph, from, to, asked),
+    () => isolationOnPath(graph, from, to, request, probe.flow.destination),
     async () => {
-      const faults = await wiringFaults(graph, [
-        from,
-        ...(to ? [to] : []),
-        ...hops.map(({ netns }) => netns),
-      ]);
+      const faults = await wiringFaults(graph, [from, to, ...hops.map(({ netns }) => netns)]);
       // If the firewall dropped the packet, the only wiring finding to keep is "cable-unplugged" (a
       // veth was detached from its bridge), because it explains the drop: the host routes the
       // packets from that veth, and none of Docker's rules for the bridge accepts them.
@@ -107,11 +99,7 @@ export const causesOfMisroutedPath = (
   path: Path,
 ): Promise<Finding[]> =>
   firstFindingsOf(
-    () =>
-      networkIsolationFaults(graph, from, to, {
-        target: path.flow.destination,
-        port: path.flow.port,
-      }),
+    () => isolationOnPath(graph, from, to, path, path.flow.destination),
     () => wiringFaults(graph, [from, to]),
     () => rewritingRules(path),
     () => wrongRoutes(graph, path),
@@ -131,35 +119,4 @@ function whereLost({ loss, request, answer, probe }: TracedProbe): string {
   return loss
     ? `${describeLoss(loss)}; the cause is unknown`
     : `${probe.label} to ${probe.flow.destination} fails (${answer.result}); the cause is unknown`;
-}
-
-/**
- * Reports where the kernel's interfaces and routes differ from the engine's records or the
- * environment's declarations. These findings have the most precise fixes, because the correct state
- * is known.
- */
-async function wiringFaults(graph: NamespaceGraph, places: readonly Netns[]): Promise<Finding[]> {
-  const { declarations } = graph.inventory;
-  const found = [...new Set(places)].map(
-    async ({ kind, host, name, containers: [owner], enter }) => {
-      if (kind === "container" && owner)
-        return withHostInFixes(
-          host.on,
-          (await ignoreProbeError(cableFaults(host, owner, undefined))) ?? [],
-        );
-      if (kind === "network")
-        return declarations?.faultsOf(kind, host, name) ?? driverFaults(host, name);
-      const isNamed = kind === "namespace" && enter.includes(name);
-      return isNamed && declarations ? declarations.faultsOf(kind, host, name) : [];
-    },
-  );
-  return (await Promise.all(found))
-    .flat()
-    .filter(({ level, id }) => level === "problem" && id !== "interface-extra");
-}
-
-async function driverFaults(host: ObservedHost, name: string): Promise<Finding[]> {
-  const network = (await ignoreProbeError(host.session.networks()))?.get(name);
-  const findings = network && driverOf(network).findings?.(host, network);
-  return withHostInFixes(host.on, (await ignoreProbeError(Promise.resolve(findings))) ?? []);
 }

@@ -1,5 +1,6 @@
 import { type Finding, problem, sh, withHostInFixes } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
+import type { Netns } from "../../hosts/netns.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { startAdvice, swarmAttachmentFaults } from "./swarmAttachment.ts";
 
@@ -34,3 +35,14 @@ export const pausedFaults = ({ name, paused }: Container): Finding[] =>
   paused
     ? [problem("container-paused", `the container ${name} is paused`, sh`docker unpause ${name}`)]
     : [];
+
+/**
+ * Reports the paused containers in a namespace. Probes cannot detect a pause, because the kernel
+ * still responds to pings and TCP handshakes.
+ */
+export const diagnosePausedContainers = (netns: Netns | undefined): { faults: Finding[] } => ({
+  faults:
+    netns?.kind === "container"
+      ? withHostInFixes(netns.host.on, netns.containers.flatMap(pausedFaults))
+      : [],
+});

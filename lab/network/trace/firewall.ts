@@ -10,7 +10,7 @@ import {
 import { withoutPrefix } from "../../../components/internal/index.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Netns } from "../../hosts/netns.ts";
-import { packetsOf } from "./nat.ts";
+import { DNAT_PRIORITY, packetsOf } from "./nat.ts";
 import { type Flow, type Hop, type Path, visitsOf } from "./path.ts";
 
 /**
@@ -98,18 +98,17 @@ export const packetsAt = (
 export const isDropOrReject = ({ target }: Rule): boolean =>
   target === "DROP" || target === "REJECT";
 
-/** The netfilter hook priority at which destination NAT runs. */
-const DNAT = -100;
-
 /**
  * Returns the packet's addresses as a chain sees them. Chains that run before destination NAT see
  * the original destination.
  */
 export const flowAt = (
-  { hook, prio = DNAT }: Chain,
+  { hook, prio = DNAT_PRIORITY }: Chain,
   { hops: [first], flow }: FirewallTraversal,
 ): Flow =>
-  first && (hook === "ingress" || (hook === "prerouting" && prio <= DNAT)) ? first.flow : flow;
+  first && (hook === "ingress" || (hook === "prerouting" && prio <= DNAT_PRIORITY))
+    ? first.flow
+    : flow;
 
 /**
  * The firewall rule that stops a packet. If `rule` is undefined, the policy of the chain `base`

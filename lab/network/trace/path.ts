@@ -1,3 +1,4 @@
+import type { Firewall, PacketProperties, Rule } from "../../../components/host/index.ts";
 import type { Netns } from "../../hosts/netns.ts";
 import type { Route } from "../../hosts/routeLookup.ts";
 import type { Nic } from "./namespaceGraph.ts";
@@ -78,11 +79,29 @@ export interface Path {
   /** The kernel's error message, if the path ends in a failed route lookup. */
   readonly error?: string;
   /** The NAT translations applied to the packet. Connection tracking reverses them for replies. */
-  readonly translations: readonly {
-    readonly netns: Netns;
-    readonly before: Flow;
-    readonly after: Flow;
-  }[];
+  readonly translations: readonly Translation[];
+}
+
+export interface NatTranslation {
+  readonly firewall: Firewall;
+  readonly hook: "prerouting" | "output" | "postrouting";
+  /** What was known about the packet when the rule matched. */
+  readonly packets: PacketProperties;
+  readonly rule: Rule;
+  /**
+   * The address that the NAT rule translates to. Undefined for MASQUERADE and REDIRECT, which use
+   * the interface's address.
+   */
+  readonly address: string | undefined;
+  readonly port: number | undefined;
+}
+
+export interface Translation {
+  readonly netns: Netns;
+  readonly before: Flow;
+  readonly after: Flow;
+  /** The destination NAT rule that has matched, if any. */
+  readonly dnat?: NatTranslation | undefined;
 }
 
 const ownerOf = ({ kind, name, host }: Netns): string =>

@@ -1,14 +1,17 @@
 import { isInside, networkOf, withoutPrefix } from "../../../components/internal/index.ts";
-import { type Container, publishedPorts } from "../../hosts/containers.ts";
+import type { Container } from "../../hosts/containers.ts";
 import { firewallIn } from "../../hosts/firewall/read.ts";
 import type { Netns } from "../../hosts/netns.ts";
+import { observe } from "../../hosts/observe.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import { lookUpRoute, type Route, type RouteLookup } from "../../hosts/routeLookup.ts";
+import type { HostSession } from "../../hosts/session.ts";
 import { neighboursIn } from "../../hosts/tables.ts";
 import { followLink } from "./link.ts";
 import { type NamespaceGraph, type Nic, nicNamed } from "./namespaceGraph.ts";
 import { packetsOf, translationAt } from "./nat.ts";
-import type { Flow, Hop, Path } from "./path.ts";
+import type { Flow, Hop, NatTranslation, Path, Translation } from "./path.ts";
+import { publisherAt } from "./published.ts";
 
 const MAX_NESTED_TUNNELS = 3;
 
@@ -65,16 +68,16 @@ async function follow(
   if (depth > MAX_NESTED_TUNNELS)
     throw new ProbeError(`a tunnel of ${from.name} is routed into itself`);
   const hops = [...passed];
-  const translations: Path["translations"][number][] = [];
+  const translations: Translation[] = [];
   let at = from;
   let flow = first;
   const end = (ending: Path["ending"]): Path => ({ hops, ending, at, flow, translations });
   for (;;) {
     const arrival = hops.at(-1);
-    const { route, before, after, entries } = await decide(at, arrival, flow, request);
+    const { route, before, after, dnat, entries } = await decide(at, arrival, flow, request);
     flow = after;
+    if (entries.length > 0) translations.push({ netns: at, before, after, dnat });
     if ("error" in route) return { ...end("no-route"), error: route.error };
-    if (entries.length > 0) translations.push({ netns: at, before, after });
     if (route.type === "local" && arrival) return end("delivered");
     const out = nicNamed(at, route.dev);
     if (!out) throw new ProbeError(`the interfaces of ${at.name} have just changed; try again`);
@@ -115,6 +118,7 @@ interface Decision {
   readonly route: RouteLookup;
   readonly before: Flow;
   readonly after: Flow;
+  readonly dnat?: NatTranslation | undefined;
   /** Descriptions of the NAT translations that the namespace applies to the packet. */
   readonly entries: readonly string[];
 }
@@ -184,7 +188,7 @@ async function decide(
   const entries: string[] = [];
   if (dnat) entries.push(`NAT: ${dnat.rule.text}`);
   if (snat) entries.push(`NAT: ${snat.rule.text}`);
-  return { route, before, after: { ...routed, source }, entries };
+  return { route, before, after: { ...routed, source }, dnat, entries };
 }
 
 function routeOf(
@@ -252,21 +256,30 @@ export async function proxiedFlow({
   at,
   flow,
 }: Pick<Path, "ending" | "at" | "flow">): Promise<ProxiedFlow | undefined> {
-  if (ending !== "delivered" || at.kind !== "host") return undefined;
-  for (const container of (await ignoreProbeError(at.host.session.containers()))?.values() ?? []) {
-    const found = publishedPorts(container, flow.protocol).find(
-      ({ address, port }) => port === flow.port && ["0.0.0.0", flow.destination].includes(address),
-    );
-    const networks = found && (await ignoreProbeError(at.host.session.networks()));
-    const [, destination] =
-      Object.entries(container.addresses).find(
-        ([name]) => networks?.get(name)?.driver === "bridge",
-      ) ?? [];
-    if (found && destination)
-      return {
-        container,
-        flow: { protocol: flow.protocol, destination, port: found.inside, isProxied: true },
-      };
+  const publisher = ending === "delivered" ? await publisherAt(at, flow) : undefined;
+  if (!publisher) return undefined;
+  const { container, inside: port } = publisher;
+  const destination = await ignoreProbeError(addressBehindProxy(at.host.session, container));
+  if (!destination) return undefined;
+  return { container, flow: { protocol: flow.protocol, destination, port, isProxied: true } };
+}
+
+/**
+ * Returns the container's address on the bridge through which Docker publishes its ports. For a
+ * container on overlays only, that bridge is docker_gwbridge, which the container's record omits.
+ */
+async function addressBehindProxy(
+  session: HostSession,
+  container: Container,
+): Promise<string | undefined> {
+  const networks = await session.networks();
+  for (const [name, address] of Object.entries(container.addresses)) {
+    const network = networks.get(name);
+    if (network?.driver === "bridge" && !network.internal) return address;
   }
-  return undefined;
+  const [subnet] = networks.get("docker_gwbridge")?.subnets ?? [];
+  if (subnet === undefined) return undefined;
+  const interfaces = await observe(session).inside(container);
+  const own = interfaces.flatMap(({ addresses }) => addresses.map(withoutPrefix));
+  return own.find((address) => isInside(subnet, address));
 }

@@ -17,6 +17,8 @@ import { usesParentInterface } from "../../../hosts/interfaces.ts";
 import type { Netns } from "../../../hosts/netns.ts";
 import { keepsContainersApart, type Network } from "../../../hosts/networks.ts";
 import type { NamespaceGraph } from "../../trace/namespaceGraph.ts";
+import type { Path } from "../../trace/path.ts";
+import { publicationOn } from "../../trace/published.ts";
 import {
   joinNetworkAdvice,
   newSharedNetworkAdvice,
@@ -172,6 +174,22 @@ export async function networkIsolationFaults(
   if (inner?.kind !== "container") return [];
   const isWithHost = from.host === to?.host && [from.kind, to.kind].includes("host");
   return withHostInFixes(inner.host.on, await keptInside(graph, inner, isWithHost, inner === from));
+}
+
+/**
+ * Like {@link networkIsolationFaults}, for a traced path. The client of a published port needs a
+ * way to the host, and no network in common with the container.
+ */
+export async function isolationOnPath(
+  graph: NamespaceGraph,
+  from: Netns,
+  to: Netns | undefined,
+  path: Path,
+  target: string,
+): Promise<Finding[]> {
+  const publication = await publicationOn(graph, path);
+  const asked = { target, port: path.flow.port };
+  return networkIsolationFaults(graph, from, publication?.root ?? to, asked);
 }
 
 async function containersApart(

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { readIptables } from "../../../../components/host/firewall/iptables.ts";
+import { readFirewall } from "../../../../components/host/firewall/read.ts";
+import { readFacts } from "../../../../components/internal/shell/facts.ts";
 import { parseTarget, targetInWords } from "../../../../lab/commands/explain/target.ts";
 import { listensOnAddress, socketsIn } from "../../../../lab/hosts/listeners.ts";
 import { ProbeError } from "../../../../lab/hosts/probeError.ts";
@@ -62,6 +64,30 @@ describe("destination NAT on a packet's path", () => {
       translated("docker0", "local", 8080),
     ];
     assert.deepEqual(others, [undefined, undefined, undefined]);
+  });
+
+  it("prefers a native redirect only if its chain has a lower priority than Docker's, or the same and is newer", () => {
+    const portWith = (prio: number, isNewer: boolean) => {
+      const chain = { family: "ip", type: "nat", hook: "prerouting", policy: "accept" };
+      const ofDocker = [{ chain: { ...chain, table: "nat", name: "PREROUTING", prio: -100 } }];
+      const expr = [{ redirect: { port: 7000 } }];
+      const native = [
+        { chain: { ...chain, table: "mine", name: "c", prio } },
+        { rule: { family: "ip", table: "mine", chain: "c", handle: 2, expr } },
+      ];
+      const nftables = isNewer ? [...ofDocker, ...native] : [...native, ...ofDocker];
+      const facts = [
+        "iptables nf_tables",
+        ...lines.map((line) => `rules.nft ${line}`),
+        `rules.nftables ${JSON.stringify({ nftables })}`,
+      ];
+      const packets = packetsOf({ protocol: "tcp", destination: "192.0.2.1", port: 8080 });
+      return translationAt(readFirewall(readFacts(facts.join("\n"))), "prerouting", packets)?.port;
+    };
+    assert.deepEqual(
+      [portWith(-110, false), portWith(-100, true), portWith(-100, false), portWith(-90, true)],
+      [7000, 7000, 80, 80],
+    );
   });
 });
 
