@@ -4,6 +4,10 @@ import { join } from "node:path";
 import { CAUSES, NO_USER_RULES } from "../../support/explain/causes.ts";
 import { buildFixture, type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
 import { itExplainsAndFixes } from "../../support/explain/mending.ts";
+import {
+  AT_A_PUBLISHED_PORT,
+  itExplainsToEverySender,
+} from "../../support/explain/publishedPort.ts";
 import { SURPRISES } from "../../support/explain/surprises.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import type { World } from "../../support/world.ts";
@@ -29,6 +33,15 @@ describe("lab explain FROM TO[:PORT], in the cases that the gate does not run", 
 
   for (const cause of CAUSES.filter(({ isInGate }) => !isInGate))
     itExplainsAndFixes(() => fixture, cause);
+
+  describe("at a published port", () => {
+    before(() =>
+      fixture.sh(
+        "docker network create --subnet 172.30.6.0/24 --gateway 172.30.6.1 --opt com.docker.network.bridge.name=site0 site",
+      ),
+    );
+    for (const fault of AT_A_PUBLISHED_PORT) itExplainsToEverySender(() => fixture, fault);
+  });
 
   it("blames a native rule with an address set in a table of iptables only for the addresses in the set", async () => {
     await fixture.sh(`nft 'add set ip filter banned { type ipv4_addr; elements = { 192.0.2.77 } }'

@@ -34,6 +34,8 @@ export interface Cause {
   readonly isDeliberate?: true;
   /** True if the finding's caution must state that the diagnosis is a guess. */
   readonly isGuess?: true;
+  /** True if the fix restores what Docker sets up at each start, and so need not last. */
+  readonly isRestoring?: true;
   /** Names and addresses that the finding's title must contain. */
   readonly names?: readonly string[];
   /** A command, such as a firewall reload, after which the fix must still work. */

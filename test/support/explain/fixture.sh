@@ -70,6 +70,24 @@ connects() {
   esac
 }
 
+# start_site LISTEN [OPTION...]: starts the container site on the network site, with the page "site".
+# The variable PUBLISH may replace the published port 8090.
+start_site() {
+  start site site "$@" --ip 172.30.6.20 --publish "${PUBLISH:-8090:80}"
+  docker exec site sh -c 'echo site >/index.html'
+  ip neigh flush dev site0
+}
+
+# page_of FROM ADDRESS:PORT: prints the page that a real client gets, if any. FROM is as for
+# `connects`.
+page_of() {
+  case $1 in
+  host) node test/support/explain/peer.ts page "$2" ;;
+  [0-9]*) ip netns exec wan node test/support/explain/peer.ts page "$2" "$1" ;;
+  *) inside "$1" node test/support/explain/peer.ts page "$2" ;;
+  esac
+}
+
 # start_steady_client ADDRESS:PORT: starts a UDP client in the namespace wan that keeps sending.
 start_steady_client() {
   setsid ip netns exec wan node test/support/explain/peer.ts steady "$1" >>/run/steady.log 2>&1 </dev/null &

@@ -52,16 +52,21 @@ export function itExplainsAndFixes(fixtureOf: () => Fixture, cause: Cause): void
   });
 }
 
-function assertTold(
+export function assertTold(
   { id, title, fix = "", caution }: Fault,
-  { isDeliberate, isGuess, names = [] }: Cause,
+  {
+    isDeliberate,
+    isGuess,
+    isRestoring,
+    names = [],
+  }: Pick<Cause, "isDeliberate" | "isGuess" | "isRestoring" | "names">,
 ): void {
   assert.notEqual(fix, "");
   // The fix for container-name uses `docker network connect` only to add an alias, which exposes
   // nothing.
   const isExposing = EXPOSING.test(fix) && id !== "container-name";
   if (isDeliberate || isExposing) assert.ok(caution, `${fix} has no caution`);
-  if (TEMPORARY.test(fix) && !/^(route-default|engine-rules)/.test(id))
+  if (TEMPORARY.test(fix) && !isRestoring && !/^(route-default|engine-rules)/.test(id))
     assert.match(caution ?? "", /lasts|to keep/, `${fix} does not say how long it lasts`);
   if (isGuess) assert.match(caution ?? "", /guess/);
   for (const name of names)
@@ -69,19 +74,19 @@ function assertTold(
 }
 
 /** Applies the finding's fix, and returns the arguments with which to run `lab explain` again. */
-async function follow(
-  fixture: Fixture,
-  { fix = "", connectTo }: Fault,
-  { follows }: Cause,
-  ask: string,
-): Promise<string> {
-  const [, target] = /^connect to (\S+)$/.exec(fix) ?? [];
-  if (follows) {
-    const [pattern, script] = follows;
-    await fixture.sh(script.replace("$1", pattern.exec(fix)?.[1] ?? assert.fail(fix)));
-  } else if (target === undefined) {
-    await fixture.sh(fix);
-  }
-  const newTarget = target ?? connectTo;
+async function follow(fixture: Fixture, fault: Fault, cause: Cause, ask: string): Promise<string> {
+  const [, target] = /^connect to (\S+)$/.exec(fault.fix ?? "") ?? [];
+  if (cause.follows || target === undefined) await applyFix(fixture, fault, cause);
+  const newTarget = target ?? fault.connectTo;
   return newTarget === undefined ? ask : redirected(ask, newTarget);
+}
+
+export function applyFix(
+  fixture: Fixture,
+  { fix = "" }: Fault,
+  { follows }: Pick<Cause, "follows">,
+): Promise<string> {
+  if (!follows) return fixture.sh(fix);
+  const [pattern, script] = follows;
+  return fixture.sh(script.replace("$1", pattern.exec(fix)?.[1] ?? assert.fail(fix)));
 }

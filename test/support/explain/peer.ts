@@ -1,10 +1,11 @@
 import { createSocket } from "node:dgram";
-import { createServer as createHttpServer } from "node:http";
+import { createServer as createHttpServer, get } from "node:http";
 import { connect, createServer } from "node:net";
 
 // Test servers and a test client for fixture.sh. The arguments `KIND PORT` start a server, and
 // `connect ADDRESS:PORT[/udp] [SOURCE]` runs the client. `steady ADDRESS:PORT` keeps sending
-// datagrams from one socket, and prints a line for each reply.
+// datagrams from one socket, and prints a line for each reply. `page ADDRESS:PORT [SOURCE]` prints
+// the body of an HTTP response, if there is one.
 
 const [kind, where = "", localAddress] = process.argv.slice(2);
 
@@ -24,6 +25,11 @@ if (kind === "steady") {
   const [host, port] = where.split(":");
   const socket = createSocket("udp4", () => console.log("reply"));
   setInterval(() => socket.send("hello", Number(port), host), 20);
+}
+if (kind === "page") {
+  const options = { localAddress, agent: false, signal: AbortSignal.timeout(3_000) };
+  const request = get(`http://${where}/`, options, (response) => response.pipe(process.stdout));
+  request.on("error", console.error);
 }
 if (kind === "connect") {
   const [host, port, protocol] = where.split(/[:/]/);
