@@ -42,10 +42,11 @@ export async function fetchLocally(
   url: string,
   timeoutSec: number,
   signal: AbortSignal = new AbortController().signal,
+  headers: Readonly<Record<string, string>> = {},
 ): Promise<Page | undefined> {
   const request = get(url, {
     agent: false,
-    headers: CHECK_HEADER,
+    headers: { ...CHECK_HEADER, ...headers },
     signal: AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(timeoutSec * 1_000))]),
   });
   // An error after the response's head also ends the reading of the body.
@@ -90,7 +91,7 @@ export function pageIn(printed: string): Page | undefined {
 /** Returns the regular expression that matches exactly this text. */
 export const patternOf = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&");
 
-interface WantedPage {
+export interface WantedPage {
   readonly url: string;
   readonly status: number;
   /** A regular expression for a part of the body. */

@@ -48,6 +48,10 @@ export function containerOutputs(
   return { services, containers };
 }
 
+/** Returns the address in the URL of a port that is published on `listener`. */
+export const addressForVisitors = (listener: string, hostAddress: string): string =>
+  ["0.0.0.0", "::"].includes(listener) ? hostAddress : listener;
+
 function urlsOf(
   { hostPorts }: Container,
   ports: readonly PlannedPort[],
@@ -56,7 +60,7 @@ function urlsOf(
   if (ports.length === 0) return [];
   return pulumi.output({ hostPorts, publishAddress, address }).apply((known) =>
     ports.map(({ address: listener = known.publishAddress, hostPort, containerPort }) => {
-      const host = ["0.0.0.0", "::"].includes(listener) ? known.address : listener;
+      const host = addressForVisitors(listener, known.address);
       const scheme = [443, 8443].includes(containerPort) ? "https" : "http";
       const port = hostPort || known.hostPorts[`${containerPort}/tcp`];
       return `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}/`;

@@ -13,6 +13,9 @@ import {
   tarballOf,
 } from "../../support/hosts/templateProject.ts";
 
+const NOT_FOUND = `from wsgiref.simple_server import make_server
+make_server("", 8404, lambda _, start: start("404 Not Found", []) and []).serve_forever()`;
+
 describe("a project from the template, whose network or release is broken", function () {
   this.timeout(900_000);
   const hosts = bareHostsOfSuite("trixie", { cloud: "nat" });
@@ -150,6 +153,39 @@ describe("a project from the template, whose network or release is broken", func
       naming("back-overlay", subnet, "node1")(failure);
     assert.equal(await site(), visits + 1);
     await owner.runs(`git checkout .; ${UP}`);
+  });
+
+  it("fails if a NAT chain sends the port of the URL to another server, and only warns if the URL is out of reach", async () => {
+    await owner.runs(`git checkout .; ${UP}`);
+    const visits = await site();
+    const { address } = hosts().settings[0] ?? assert.fail();
+    const url = `http://${hosts().sshAddress("h1")}:80/`;
+    // Like Traefik of k3s, the other server answers 404.
+    await hosts().on(
+      "h1",
+      `image=$(docker inspect --format {{.Image}} shop-production-web-1)
+      docker run --detach --name other --network host --no-healthcheck --entrypoint python3 "$image" -c '${NOT_FOUND}'
+      iptables -t nat -N KUBE-SERVICES; iptables -t nat -I PREROUTING -j KUBE-SERVICES
+      iptables -t nat -A KUBE-SERVICES -d ${address} -p tcp --dport 80 -j DNAT --to-destination ${address}:8404`,
+    );
+    const { message } = await failedUp();
+    naming("expect[0]", url)({ message });
+    const [fault] = await faultsOf(
+      /npx dockernet .*:80\b/.exec(message)?.[0] ?? assert.fail(message),
+    );
+    assert.equal(fault?.id, "port-diverted");
+    naming("shop-production-proxy-1", "KUBE-SERVICES")({ message: fault.title });
+    await hosts().on("h1", fault.fix.replace(/^on \S+: /, ""));
+    assert.equal(await site(), visits + 1);
+
+    await hosts().on(
+      "h1",
+      "docker rm --force other; iptables -I DOCKER-USER -i eth0 -p tcp --dport 80 -j DROP",
+    );
+    const printed = await owner
+      .runs(UP)
+      .finally(() => hosts().on("h1", "iptables -D DOCKER-USER 1"));
+    naming("warning", "expect[0]", url)({ message: printed });
   });
 
   it("explains across the hosts, with a fix for the right host, and installs nothing", async () => {
