@@ -32,6 +32,7 @@ export const BAD_SETTINGS: readonly Bad[] = [
     ["overlay.subnet", { overlay: { subnet: block } }],
     ["ports.subnet", { ports: { subnet: block } }],
   ]),
+  ["app.healthTimeoutSec", { app: { healthTimeoutSec: 86_401 } }],
   ["bridge.outside", { bridge: { outside: "10.0.0.0/31" } }],
   ["counter.port", { ports: { port: 80 }, counter: { port: 80 } }],
   ["counter.subnet", { ports: { subnet: "10.0.0.0/16" }, counter: { subnet: "10.0.9.0/24" } }],

@@ -4,6 +4,9 @@ import { expected, text } from "../../../components/internal/index.ts";
 import { LOCAL } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeSingleHostLab } from "../describe.ts";
 
+/** A longer time limit is most likely in milliseconds, and would let a failed `up` wait for days. */
+const DAY_SEC = 86_400;
+
 const list = (what: string) => z.array(text(what), expected(`a list such as [${what}]`));
 
 /** The lab `app`, which runs the user's application from a Compose file. */
@@ -45,6 +48,7 @@ export const app = describeSingleHostLab({
     healthTimeoutSec: z
       .int(expected("whole seconds, such as 600"))
       .min(1, expected("1 or more"))
+      .max(DAY_SEC, expected(`at most ${DAY_SEC} seconds, which is a day`))
       .optional()
       .describe(
         "Seconds that `up` waits for each service to become ready; " +
