@@ -17,25 +17,29 @@ export const blocksOfGuide = (name: string, language = "sh"): string[] =>
 
 /** A section of "Operating your application". */
 export interface Recipe {
-  /** The lines of index.ts that the section changes, each with the line that takes its place. */
+  /** The file of the project that the section changes. */
+  readonly file: string;
+  /** The lines that the section changes, each with the line that takes its place. */
   readonly edits: readonly (readonly [before: string, after: string])[];
   readonly commands: string;
 }
 
-function recipeUnder(heading: string): Recipe {
+function recipeUnder(heading: string, file = "index.ts"): Recipe {
   const sections = textOfGuide("operating-application.md").split(/^## /m);
   const section = sections.find((each) => each.startsWith(heading)) ?? assert.fail(heading);
   const pairs = blocksIn(section, "diff")
     .join("")
     .matchAll(/^-(.*)\n\+(.*)$/gm);
   return {
+    file,
     edits: [...pairs].map(([, before = "", after = ""]) => [before, after]),
     commands: blocksIn(section, "sh").join(""),
   };
 }
 
-/** The recipes that change the project's hosts, backend or name. */
+/** The recipes that change the project's database, hosts, backend or name. */
 export const RECIPES = {
+  majorVersion: recipeUnder("A major version of PostgreSQL", "compose.yaml"),
   thirdHost: recipeUnder("A third host"),
   lostHost: recipeUnder("Going on without a lost host"),
   backend: recipeUnder("Another backend"),

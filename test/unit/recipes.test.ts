@@ -3,13 +3,13 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { writeFiles } from "../support/compose/projects.ts";
-import { blocksOfGuide } from "../support/guides.ts";
+import { blocksOfGuide, RECIPES } from "../support/guides.ts";
 import { scratchFolder } from "../support/workshop.ts";
 import { fakePrograms } from "./fakes.ts";
 
 /** The files that the manual's commands write, relative to the folder in which the commands run. */
-const WRITTEN = ["../shop.dump", ".keys/known_hosts", "cloud-init.yaml", "vagrant.ssh"];
-const PROGRAMS = ["cat", "multipass", "pulumi", "ssh", "vagrant"];
+const WRITTEN = ["../shop.dump", ".keys/known_hosts", "vagrant.ssh"];
+const PROGRAMS = ["pulumi", "ssh", "vagrant"];
 const REDIRECTION = / >(?!\/dev\/null)[\w.~/$"]/;
 
 /** Returns the blocks and inline commands of the manual that redirect output to a file. */
@@ -49,6 +49,25 @@ describe("the manual's commands", () => {
       assert.match(contentAfter(recipe, file, "echo whole"), /whole/);
     });
   }
+
+  it("edit only lines that the template has once", () => {
+    for (const { file, edits } of Object.values(RECIPES)) {
+      const lines = readFileSync(join(PROJECT, "template-hosts", file), "utf8").split("\n");
+      for (const [before] of edits)
+        assert.equal(lines.filter((line) => line === before).length, 1, before);
+    }
+  });
+
+  it("keep visitors out if the restore into a new PostgreSQL fails", () => {
+    const recipe = `touch ../shop.dump\n${RECIPES.majorVersion.commands}`;
+    const folder = join(scratchFolder(), "project");
+    writeFiles(folder, { "compose.yaml": "" });
+    program("pulumi", 'echo "proxies: $PROXY_REPLICAS"');
+    program("ssh", "exit 1");
+    assert.equal(sh(`cd ${folder} || exit\n${recipe}`).stdout, "proxies: 0\n");
+    program("ssh", "exit 0");
+    assert.equal(sh(`cd ${folder} || exit\n${recipe}`).stdout, "proxies: 0\nproxies: \n");
+  });
 
   it("keep the stored password if the database does not take the new password", () => {
     const blocks = blocksOfGuide("operating-application.md");

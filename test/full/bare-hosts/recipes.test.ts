@@ -16,12 +16,12 @@ describe("the recipes of the guide to operating an application", function () {
   const swarmNodes = () => hosts().on("h1", "docker node ls --format {{.Hostname}}:{{.Status}}");
   const containersOn = (host: string) => hosts().on(host, "docker ps --format {{.Names}} | sort");
 
-  async function follow({ edits, commands }: Recipe, variables = ""): Promise<void> {
-    const program = join(owner().home, "shop", "index.ts");
+  async function follow({ file, edits, commands }: Recipe, variables = ""): Promise<void> {
+    const edited = join(owner().home, "shop", file);
     for (const [before, after] of edits) {
-      const text = readFileSync(program, "utf8");
+      const text = readFileSync(edited, "utf8");
       assert.ok(text.includes(before), before);
-      writeFileSync(program, text.replace(before, after));
+      writeFileSync(edited, text.replace(before, after));
     }
     await runs(`${variables}\n${commands}`);
   }
@@ -43,6 +43,15 @@ describe("the recipes of the guide to operating an application", function () {
     await runs(`cp ../index.ts .; ${QUICK_UP}`);
     assert.equal(await swarmNodes(), "h1:Ready\nh2:Ready");
     await hasItsRows();
+  });
+
+  // POSTGRES_IMAGE names the tests' own image, so the version of PostgreSQL stays the same.
+  it("move the rows to a new volume for a major version, and keep the old volume", async () => {
+    await runs(`ssh node1 docker stop shop-production-proxy-1\n${daily("pg_dump")}`);
+    await follow(RECIPES.majorVersion);
+    await hasItsRows();
+    const volumes = await hosts().on("h2", "docker volume ls --quiet --filter name=shop- | sort");
+    assert.equal(volumes, "shop-production_data\nshop-production_data18");
   });
 
   it("go on without the database's host, with all rows of the dump", async () => {

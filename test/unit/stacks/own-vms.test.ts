@@ -10,6 +10,14 @@ import { withAgent } from "../../support/hosts/sshAgent.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs/guides/own-hosts.md"), "utf8");
+const EXAMPLES_IN_BLOCKS = PAGE.match(/(?<=^```yaml\n).*?(?=^```$)/gms) ?? [];
+/** The table has only a host's own keys, and the text above the table adds `sudo` and `hostKey`. */
+const EXAMPLES_IN_TABLE = (PAGE.match(/(?<=\| `\{)name: .*(?=\}` \|$)/gm) ?? []).map(
+  (keys) => `config:
+  dockernet:labs: [overlay]
+  dockernet:hosts: [{${keys}, sudo: true, hostKey: ${HOST_KEY}}]`,
+);
+
 /**
  * Returns the SSH config that Lima writes for a VM. `vagrant` below returns Vagrant's equivalent.
  */
@@ -48,17 +56,17 @@ describe("the example settings in docs/guides/own-hosts.md", () => {
   const key = join(folder, "key");
   before(() => {
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
-    const node = "docker-node1";
+    const node = "node1";
     writeFileSync(join(folder, node), lima(node, key));
     writeFileSync(join(folder, "vagrant.ssh"), vagrant(node, key));
   });
 
   it("are valid, and resolve to the expected SSH address, port and user", async () => {
     const hostsOfPage = () =>
-      [...PAGE.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, block = ""]) => {
-        const text = block
+      [...EXAMPLES_IN_BLOCKS, ...EXAMPLES_IN_TABLE].map((example) => {
+        const text = example
           .replaceAll("ssh-ed25519 AAAA…", HOST_KEY)
-          .replaceAll(/~\/\.lima\/(\S+)\/ssh\.config/g, `${folder}/$1`)
+          .replaceAll(/~\/\.lima\/([\w-]+)\/ssh\.config/g, `${folder}/$1`)
           .replaceAll("vagrant.ssh", `${folder}/vagrant.ssh`);
         const settings = Object.entries(parse(text).config as Record<string, unknown>).map(
           ([name, value]) => [name.replace(/^dockernet:/, ""), JSON.stringify(value)],
@@ -75,10 +83,10 @@ describe("the example settings in docs/guides/own-hosts.md", () => {
         ]);
       });
     assert.deepEqual(await withAgent([key], hostsOfPage), [
+      [["10.0.8.11", "admin@10.0.8.11:22", true]],
       [["10.83.12.11", "ubuntu@10.83.12.11:22", true]],
       [["192.168.104.11", "ann@127.0.0.1:60022", true]],
       [["192.168.56.11", "vagrant@127.0.0.1:2222", true]],
-      [["10.0.8.11", "admin@10.0.8.11:22", true]],
     ]);
   });
 });
