@@ -32,8 +32,8 @@ export type { Host, HostScriptArgs, JumpHost, PinnedConnection, SshHost };
  * probe. The probe must only read, and must end with `drifted REASON` if the object that `up`
  * created is no longer as it should be. The preview then shows an update with that reason, and `up`
  * runs again. If the probe fails or the host does not respond, Pulumi prints a warning and changes
- * nothing. Probing a remote host needs OpenSSH 8.5 or newer on the workstation. The setting
- * `dockernet:probes: false` turns all probes off.
+ * nothing. Probing a remote host needs OpenSSH 8.5 or newer on the workstation
+ * (docs/guides/environments.md).
  *
  * A script goes on if its run is interrupted, so `check` and `up` should accept the object that an
  * earlier `up` has made (docs/guides/when-something-is-lost.md).
