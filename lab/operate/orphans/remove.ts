@@ -32,7 +32,7 @@ const KILL_SEC = 30;
 /**
  * Removes orphans in sequence, in the order that `surveyOrphans` returned, and continues after a
  * failure. Removals are not parallel because an engine that removes two containers of one network
- * at once may miscount the network's endpoints (docs/internals/design.md).
+ * at once may miscount the network's endpoints (docs/reference/container-behaviour.md).
  */
 export async function removeLeftovers(
   leftovers: readonly Leftover[],

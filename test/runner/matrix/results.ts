@@ -66,7 +66,7 @@ ${unfit}
 
 ## Not in these tables
 
-- The official CLI and providers, on which the tests run with engine 20.10.24 ([differences](../../offline/docker/README.md#differences)).
+- The official CLI and providers, on which the tests run with engine 20.10.24 ([differences](../../toolchain/offline/docker/README.md#differences)).
 - Systems other than Debian 12 on amd64 with cgroup v1. On Docker Desktop, labs that look at interfaces of the host fail.
 `,
   );
