@@ -46,7 +46,7 @@ It also adds these checks, which must run before Pulumi starts the program, or i
 | the first \`up\` | refuses if another state has objects of this environment | fails at the first name that is taken, or shares them |
 | a preview, refresh or destroy of a missing stack | says where the environment's state is | prints \`no stack named\` |
 | an \`up\` or destroy | undoes a running drill | leaves it |
-| a change of the state | keeps a [copy](../internals/design.md#state) | keeps none |
+| a change of the state | keeps a [copy](../guides/when-something-is-lost.md#the-state) | keeps none |
 | reading a damaged state or settings file | names the file and the fix | prints its parser's error |
 | \`config set\` | creates the stack | asks for one |
 

@@ -98,7 +98,7 @@ const index = (components: readonly PublicComponent[]): string =>
   `# Reference
 
 [Commands](commands.md) · [Settings](settings.md) · the components of the [npm package](../../components/README.md), with their
-[types](types.md) and [declarations](api.txt). Each is \`new NAME(name, args, options)\`. An \`Input<T>\` is a \`T\` or an output of
+[types](types.md). Each is \`new NAME(name, args, options)\`. An \`Input<T>\` is a \`T\` or an output of
 another resource. Arguments without a type are \`Input<string>\`, outputs \`Output<string>\`.
 
 ${components.map(({ name, text }) => `- [\`${name}\`](${name}.md): ${headOf(text)}`).join("\n")}

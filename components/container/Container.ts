@@ -43,10 +43,10 @@ export type { ContainerArgs, Publish };
  * capabilities are granted, a stop has a grace period, and volumes survive a replacement of the
  * container. For a whole Compose file use {@link ComposeProject}.
  *
- * Every change to the container is a Pulumi step that the preview lists
- * (docs/internals/container.md). `up` starts a stopped container, and reconnects a container that
- * has lost a network. A preview refuses a published port that is taken, and a move to another
- * machine without the container's data (docs/guides/data-on-hosts.md).
+ * Every change to the container is a Pulumi step that the preview lists. `up` starts a stopped
+ * container, and reconnects a container that has lost a network. A preview refuses a published port
+ * that is taken, and a move to another machine without the container's data
+ * (docs/guides/data-on-hosts.md).
  *
  * All outputs are known once the container is ready. A container is ready when its health check
  * passes or, if it has no health check, when it has stayed up for 3 seconds. If the container never

@@ -16,6 +16,7 @@ import { schemaText, TYPESCRIPT_ONLY_COMPONENTS } from "../../docgen/providerSch
 import { GENERATED_HEADER, referencePages } from "../../docgen/referencePages.ts";
 import { OMITTED_FIELDS } from "../../docgen/schemaTypes.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { linksOf } from "../support/links.ts";
 import { type Installed, installPackage } from "../support/package/built.ts";
 import { writeExampleScript } from "../support/package/examples.ts";
 import { scratchFolder } from "../support/workshop.ts";
@@ -119,7 +120,10 @@ describe("the npm package", function () {
       (file) => `images/${file}`,
     );
     const templates = globSync("template*/**/{*.*,.*,Dockerfile}", { cwd: PROJECT });
-    const manual = globSync("docs/**/*.*", { cwd: PROJECT });
+    const forContributors = /^docs\/internals\/|\/(practice\.svg|api\.txt|tutorial-coverage\.md)$/;
+    const manual = globSync("docs/**/*.*", { cwd: PROJECT }).filter(
+      (file) => !forContributors.test(file),
+    );
     const pages = [...manual, "CHANGELOG.md", "LICENSE", "README.md", "components/README.md"];
     const others = [
       "dist/provider/schema.json",
@@ -260,6 +264,18 @@ describe("the npm package", function () {
       assert.ok(call, `${page} is cited without manualPage`);
       assert.ok(existsSync(join(installed.unpacked, page ?? "")), page);
     }
+  });
+
+  it("has every file of the manual that its pages link to", () => {
+    const pages = paths().filter((path) => path.endsWith(".md"));
+    const links = pages.flatMap((page) => linksOf(page, installed.unpacked));
+    // The other links lead to the sources, which only a checkout has.
+    const intoManual = links.filter(({ file }) => file.startsWith("docs/"));
+    assert.ok(intoManual.length > 100, String(intoManual.length));
+    assert.deepEqual(
+      intoManual.filter(({ file }) => !paths().includes(file)),
+      [],
+    );
   });
 
   it("contains the Docker build contexts that packagedImage returns", async () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { PROJECT } from "../../toolchain/environment.ts";
+import { linksOf } from "../support/links.ts";
 
 const found = (...patterns: string[]) => globSync(patterns, { cwd: PROJECT });
 const text = (file: string) => readFileSync(join(PROJECT, file), "utf8");
@@ -14,12 +15,6 @@ const anchors = (page: string) =>
   );
 const isBroken = ({ file, anchor }: { file: string; anchor?: string }) =>
   !existsSync(join(PROJECT, file)) || (anchor !== undefined && !anchors(file).includes(anchor));
-const linksOf = (from: string) =>
-  [...text(from).matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]+))?\)/g)].map(([, to, anchor]) => ({
-    from,
-    file: to ? join(dirname(from), to) : from,
-    anchor,
-  }));
 
 describe("the manual", () => {
   const pages = found(
@@ -29,7 +24,7 @@ describe("the manual", () => {
   );
 
   it("links to existing files and headings only", () => {
-    const links = pages.flatMap(linksOf);
+    const links = pages.flatMap((page) => linksOf(page));
     assert.ok(links.length > 100);
     assert.deepEqual(links.filter(isBroken), []);
   });
@@ -54,8 +49,9 @@ describe("the manual", () => {
   });
 
   it("links to every page from an index", () => {
-    const indexes = found("docs/**/README.md");
-    const listed = ["docs/README.md", ...indexes.flatMap(linksOf).map(({ file }) => file)];
+    const indexes = found("docs/**/README.md", "CONTRIBUTING.md");
+    const links = indexes.flatMap((index) => linksOf(index));
+    const listed = ["docs/README.md", ...links.map(({ file }) => file)];
     assert.deepEqual(
       found("docs/**/*.md").filter((page) => !listed.includes(page)),
       [],
