@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { createReadStream, createWriteStream, existsSync, mkdirSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -123,6 +124,8 @@ async function packArchive(file: string, about: About, parts: readonly Part[]): 
     return manifest;
   };
   const written = createWriteStream(file, { mode: 0o600, flush: true });
+  // After an early failure, a late `open` would create the file while its folder is being deleted.
+  await once(written, "open");
   try {
     const [manifest] = await Promise.all([addAll(), pipeline(archive, written)]);
     return manifest;

@@ -32,8 +32,11 @@ export async function privateFolder(
     stdio: ["pipe", "ignore", "ignore"],
   });
   const remove = (): void => {
-    rmSync(path, { recursive: true, force: true });
-    guard.stdin?.destroy();
+    try {
+      rmSync(path, { recursive: true, force: true });
+    } finally {
+      guard.stdin?.destroy();
+    }
   };
   await once(guard, "spawn").catch((error: Error) => {
     remove();
