@@ -36,6 +36,7 @@ export * from "./util/ports.ts";
 export * from "./util/printable.ts";
 export * from "./util/privateFolder.ts";
 export * from "./util/procNet.ts";
+export * from "./util/projectFile.ts";
 export * from "./util/quote.ts";
 export * from "./util/ranges.ts";
 export * from "./util/run.ts";

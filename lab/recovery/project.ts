@@ -1,22 +1,19 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { readFileSync, statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { parse } from "yaml";
+import { projectFileAround } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 
-const projectFileIn = (folder: string): string | undefined =>
-  ["json", "yaml", "yml"].map((end) => join(folder, `Pulumi.${end}`)).find(existsSync);
-
-/** Finds the Pulumi project around a folder, as `pulumi` does. */
 export function projectFolder(folder = process.cwd()): string {
-  if (projectFileIn(folder)) return folder;
-  if (dirname(folder) === folder)
+  const file = projectFileAround(folder);
+  if (file === undefined)
     throw new LabError("run this command in your Pulumi project; there is no Pulumi.yaml here");
-  return projectFolder(dirname(folder));
+  return dirname(file);
 }
 
 /** Returns the folder in which Pulumi runs a project's program, and so its local scripts. */
 export function programFolder(project: string): string {
-  const file = projectFileIn(project);
+  const file = projectFileAround(project);
   const { main = "." } = file ? parse(readFileSync(file, "utf8")) : {};
   const path = resolve(project, main);
   return statSync(path).isDirectory() ? path : dirname(path);

@@ -1,6 +1,8 @@
+import { dirname, isAbsolute } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import pRetry from "p-retry";
 import { forTerminal } from "../util/controlCharacters.ts";
+import { projectFileAround } from "../util/projectFile.ts";
 import { errorTail, run } from "../util/run.ts";
 import { nameIn, typeIn, typesIn } from "../util/urn.ts";
 import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
@@ -84,10 +86,8 @@ const refusalFor = (names: readonly string[]): string =>
 async function readPendingOperations(): Promise<readonly PendingOperation[]> {
   const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
   const args = ["stack", "export", "--stack", stack, "--non-interactive"];
-  // With `main` in Pulumi.yaml the program runs in another folder, where `file://.` is another backend.
-  const cwd = pulumi.getRootDirectory() || undefined;
   const env = { PULUMI_SKIP_UPDATE_CHECK: "true" };
-  const options = { input: "", timeoutMs: EXPORT_MS, cwd, env };
+  const options = { input: "", timeoutMs: EXPORT_MS, cwd: projectFolder(), env };
   try {
     const exported = await pRetry(() => run("pulumi", args, options), {
       shouldRetry: ({ error }) => hasMetWrite(error),
@@ -103,4 +103,15 @@ async function readPendingOperations(): Promise<readonly PendingOperation[]> {
     );
     return [];
   }
+}
+
+/**
+ * With `main` in Pulumi.yaml the program runs in another folder, where `file://.` is another backend.
+ * An older language host does not name the project's folder, and the SDK then returns a placeholder.
+ */
+function projectFolder(): string | undefined {
+  const root = pulumi.getRootDirectory();
+  if (isAbsolute(root)) return root;
+  const file = projectFileAround(process.cwd());
+  return file && dirname(file);
 }
