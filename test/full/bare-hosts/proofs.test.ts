@@ -153,7 +153,8 @@ describe("a project from the template, whose network or release is broken", func
   });
 
   it("explains across the hosts, with a fix for the right host, and installs nothing", async () => {
-    const packages = () => onBoth("dpkg-query -W; docker images --quiet; ls -A /tmp /home/admin");
+    const packages = () =>
+      onBoth("dpkg-query -W; docker images --quiet | sort; ls -A /tmp /home/admin");
     const before = await packages();
     assert.deepEqual(await idsOf("DOCKER_HOST=ssh://node1 npx dockernet explain web db:5432"), []);
     assert.deepEqual(await idsOf(`${EXPLAIN} proxy db:5432`), ["network-unshared"]);

@@ -406,6 +406,10 @@ describe("later deploys of a Compose project on the local engine", function () {
       services: { app: { ...app, volumes: ["html:/html"] }, web },
       volumes: { html: null },
     });
+    // The lender has run meanwhile, and may have written to its anonymous volume.
+    const { message } = await shop.failure();
+    const [, value = ""] = /dockernet:discardData (\S+)/.exec(message) ?? assert.fail(message);
+    await shop.stack.setConfig("dockernet:discardData", { value });
     await shop.up();
     await shop.exec("app", "echo page >/html/index");
     assert.equal(await shop.exec("web", "cat /html/index"), "page");
