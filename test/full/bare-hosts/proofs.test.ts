@@ -153,8 +153,9 @@ describe("a project from the template, whose network or release is broken", func
   });
 
   it("explains across the hosts, with a fix for the right host, and installs nothing", async () => {
+    // runc has a temporary file for each running health check.
     const packages = () =>
-      onBoth("dpkg-query -W; docker images --quiet | sort; ls -A /tmp /home/admin");
+      onBoth("dpkg-query -W; docker images --quiet | sort; ls -A -I 'runc-*' /tmp /home/admin");
     const before = await packages();
     assert.deepEqual(await idsOf("DOCKER_HOST=ssh://node1 npx dockernet explain web db:5432"), []);
     assert.deepEqual(await idsOf(`${EXPLAIN} proxy db:5432`), ["network-unshared"]);
