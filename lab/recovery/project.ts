@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 import { parse } from "yaml";
 import { projectFileAround } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
@@ -14,7 +15,7 @@ export function projectFolder(folder = process.cwd()): string {
 /** Returns the folder in which Pulumi runs a project's program, and so its local scripts. */
 export function programFolder(project: string): string {
   const file = projectFileAround(project);
-  const { main = "." } = file ? parse(readFileSync(file, "utf8")) : {};
+  const { main = "." } = file ? parse(legacyHookDecode(readFileSync(file))) : {};
   const path = resolve(project, main);
   return statSync(path).isDirectory() ? path : dirname(path);
 }

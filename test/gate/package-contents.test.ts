@@ -142,6 +142,7 @@ describe("the npm package", function () {
     const command = readFileSync(join(installed.unpacked, "dist/dockernet.cjs"), "utf8");
     const licensed = command.match(/(?<=^\/\/ )[@a-z][a-z\d/._-]*(?=\n\/\/ $)/gm);
     assert.deepEqual(licensed?.sort(), [
+      "@exodus/bytes",
       "@leichtgewicht/ip-codec",
       "b4a",
       "commander",
