@@ -1,11 +1,10 @@
 import { readdirSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import pMap from "p-map";
 import { run } from "../../components/internal/util/run.ts";
 import { PROJECT } from "../../toolchain/environment.ts";
 import { stream } from "../../toolchain/run.ts";
 import { type Count, countCommand, sum } from "./count.ts";
+import { runShellCheck } from "./shellCheck.ts";
 
 /** A linter that comes from the machine's packages, so that its version differs between machines. */
 interface ShellLinter {
@@ -24,14 +23,6 @@ const SHELL_LINTERS: readonly ShellLinter[] = [
     check: (scripts) => stream("shfmt", ["-i", "2", "-d", ...scripts]),
   },
 ];
-
-/** ShellCheck uses one core, and needs seconds for a script that includes many other scripts. */
-async function runShellCheck(scripts: readonly string[]): Promise<number> {
-  const codes = await pMap(scripts, (script) => stream("shellcheck", ["-x", script]), {
-    concurrency: availableParallelism(),
-  });
-  return Math.max(...codes);
-}
 
 /**
  * Runs ShellCheck and shfmt. Every new version of a linter has new rules, which must not keep a

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { quote } from "../util/quote.ts";
 
 /** Matches a line that includes another shell file. */
-const INCLUDE = /^\. (\.{1,2}\/\S+)[ \t]*$/gm;
+export const INCLUDE: RegExp = /^\. (\.{1,2}\/\S+)[ \t]*$/gm;
 /** Tells ShellCheck a file's folder. Without this line, a moved file leaves a script's text alone. */
 const SOURCE_PATH = /^# shellcheck source-path=.*\n/;
 
@@ -55,8 +55,8 @@ export const withoutComments = (script: string): string =>
   script.replaceAll(COMMENT, (text) => (text.startsWith("<<") ? text : ""));
 
 /** Reads a .sh file without its comments, for a script that the Pulumi state stores many times. */
-export const readScriptWithoutComments = (script: URL): string =>
-  withoutComments(included(script, OWN_FILES));
+export const readScriptWithoutComments = (script: URL, reader: ScriptReader = OWN_FILES): string =>
+  withoutComments(included(script, reader));
 
 /**
  * Shell code that is prepended to every script that runs on the workstation, which may lack GNU's

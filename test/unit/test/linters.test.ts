@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { readArguments } from "../../runner/arguments.ts";
-import { lintScripts } from "../../runner/linters.ts";
+import { lintScripts, projectScripts } from "../../runner/linters.ts";
 import { fakeProgramsOnPath } from "../fakes.ts";
+
+const SCRIPTS = projectScripts().slice(0, 2);
 
 describe("the linters of shell scripts", () => {
   const { program } = fakeProgramsOnPath();
@@ -10,7 +12,7 @@ describe("the linters of shell scripts", () => {
     program(name, `[ "$1" = --version ] || exit ${exitCode}\necho 'version: ${version}'`);
   }
   async function failedLinters(...args: string[]): Promise<string[]> {
-    const { failures } = await lintScripts(["a.sh", "b.sh"], readArguments(args).isStrict);
+    const { failures } = await lintScripts(SCRIPTS, readArguments(args).isStrict);
     return failures.map(({ title }) => title);
   }
 
@@ -31,6 +33,6 @@ describe("the linters of shell scripts", () => {
   it("pass the gate if an untested version finds nothing", async () => {
     install("shellcheck", "0.99.0", 0);
     install("shfmt", "4.0.0", 0);
-    assert.deepEqual(await lintScripts(["a.sh"], true), { passed: 2, failures: [] });
+    assert.deepEqual(await lintScripts(SCRIPTS, true), { passed: 2, failures: [] });
   });
 });
