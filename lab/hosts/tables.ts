@@ -37,7 +37,7 @@ async function listed<T extends z.ZodType>(
 }
 
 export const neighboursIn = (netns: Netns): Promise<z.infer<typeof Neighbour>[]> =>
-  listed(netns, Neighbour, "ip -j -4 neigh show");
+  listed(netns, Neighbour, "ip -j -4 neigh show nud all");
 export const fdbIn = (netns: Netns): Promise<z.infer<typeof FdbEntry>[]> =>
   listed(netns, FdbEntry, "bridge -j fdb show");
 export const bridgePortsIn = (netns: Netns): Promise<z.infer<typeof BridgePort>[]> =>

@@ -27,15 +27,14 @@ const ONLY_ROOT = "only root can list firewall rules";
 export const bridge = {
   what: "a bridge network",
   findings: async (host, network) => [
-    ...bridgeFaults(network, await observe(host.session).interfaces()),
+    ...(await bridgeFaultsOn(host, network)),
     ...(await ruleFaults(host, network)),
   ],
-  wiring: (host, wired) => [
-    ...missingCable(wired),
-    ...wired.cables
-      .filter(({ network }) => network?.id === wired.network.id)
-      .flatMap((cable) => plugFaults(host, wired, cable)),
-  ],
+  async wiring(host, wired) {
+    const cables = wired.cables.filter(({ network }) => network?.id === wired.network.id);
+    const plugs = await Promise.all(cables.map((cable) => plugFaults(host, wired, cable)));
+    return [...missingCable(wired), ...plugs.flat()];
+  },
 
   async look({ session }, network) {
     const seen = observe(session);
@@ -81,15 +80,16 @@ async function ownersOf(
   return new Map((await Promise.all(found)).flat());
 }
 
-function plugFaults(
-  host: Pick<ObservedHost, "name">,
+async function plugFaults(
+  host: ObservedHost,
   { container, network, outside }: AttachedContainer,
   cable: VethLink,
-): Finding[] {
+): Promise<Finding[]> {
   const { peer } = cable;
   const ends = endFaults(host, container, cable);
   if (!peer || ends.length > 0) return ends;
-  if (peer.master === network.bridge) return bridgeFaults(network, outside);
+  const hasBridge = outside.some(({ name }) => name === network.bridge);
+  if (!hasBridge || peer.master === network.bridge) return bridgeFaultsOn(host, network);
   const end = `${peer.name}, ${otherEnd(container, cable)},`;
   const fix = sh`ip link set dev ${peer.name} master ${network.bridge}`;
   if (peer.master === undefined) {
@@ -107,13 +107,19 @@ function plugFaults(
   return [problem("cable-elsewhere", what, fix)];
 }
 
-export function bridgeFaults(
-  { name, bridge, gateway, subnets }: Network,
-  outside: readonly Interface[],
-): Finding[] {
-  const found = outside.find((each) => each.name === bridge);
-  const whose = `${bridge}, the bridge of the network ${name},`;
-  if (!found) return [problem("bridge-missing", `${whose} is missing`)];
+const bridgeInWords = ({ name, bridge }: Network): string =>
+  `${bridge}, the bridge of the network ${name},`;
+
+async function bridgeFaultsOn(host: ObservedHost, network: Network): Promise<Finding[]> {
+  const interfaces = await observe(host.session).interfaces();
+  const found = interfaces.find(({ name }) => name === network.bridge);
+  if (found) return bridgeFaults(network, found);
+  const what = `${bridgeInWords(network)} is missing`;
+  return [problem("bridge-missing", what, await engineRestart(host, network))];
+}
+
+export function bridgeFaults(network: Network, found: Interface): Finding[] {
+  const { name, bridge, gateway, subnets } = network;
   const down = interfaceDown({ role: "bridge", name: bridge, network: name });
   const [subnet] = subnets;
   // An engine may report no gateway for docker0. The gateway is then the subnet's first address,
@@ -123,7 +129,7 @@ export function bridgeFaults(
   const withPrefix = `${expected}/${subnet?.split("/")[1]}`;
   const lost = problem(
     "address-missing",
-    `${whose} does not have the address ${expected}, which is its containers' gateway`,
+    `${bridgeInWords(network)} does not have the address ${expected}, which is its containers' gateway`,
     sh`ip address add ${withPrefix} broadcast + dev ${bridge}`,
   );
   const faults: Finding[] = [];

@@ -34,7 +34,7 @@ export interface Driver {
    * Returns the problems with a container's connection to a network of this driver.
    * @default - not checked
    */
-  wiring?(host: Pick<ObservedHost, "name">, wired: AttachedContainer): Finding[];
+  wiring?(host: ObservedHost, wired: AttachedContainer): Finding[] | Promise<Finding[]>;
   /**
    * Describes a network of this driver on one host, as rows that each hold a label and a value.
    * @default - no rows

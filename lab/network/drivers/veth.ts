@@ -1,14 +1,17 @@
-import { type Finding, problem } from "../../../components/internal/index.ts";
+import { type Finding, problem, sh } from "../../../components/internal/index.ts";
 import type { Container } from "../../hosts/containers.ts";
 import type { VethLink } from "../../hosts/observe.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
 import { interfaceDown } from "../faults/interfaceDown.ts";
 import type { AttachedContainer } from "./driver.ts";
 
+/** The engine gives a container new veth pairs at each start. */
+const restartOf = ({ name }: Container) => sh`docker restart ${name}`;
+
 export function missingCable({ container, cables }: AttachedContainer): Finding[] {
   if (cables.length > 0) return [];
   const what = `the container ${container.name} has no veth pair: eth0 is missing`;
-  return [problem("cable-missing", what)];
+  return [problem("cable-missing", what, restartOf(container))];
 }
 
 export const otherEnd = ({ name }: Container, { own }: VethLink): string =>
@@ -29,6 +32,7 @@ export function endFaults(
       problem(
         "cable-missing",
         `${end} is not on ${host.name}, which has no interface number ${own.peer}`,
+        restartOf(container),
       ),
     ];
   }

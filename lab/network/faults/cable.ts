@@ -54,7 +54,7 @@ export async function cableFaults(
   const { interfaces, isPracticeNode = false } = expected ?? {};
   const wanted = isPracticeNode ? undefined : interfaces;
   const strange = inside.filter((each) => wanted && !wanted.includes(each.name) && !owned(each));
-  const wiring = Object.entries(addresses).flatMap(([on, address]) => {
+  const wiring = Object.entries(addresses).map(async ([on, address]) => {
     const network = address === "" ? undefined : networks.get(on);
     if (!network) return [];
     return driverOf(network).wiring?.(host, { container, network, cables, inside, outside }) ?? [];
@@ -73,7 +73,7 @@ export async function cableFaults(
     ...inside
       .filter((each) => each.name === "lo" && each.state === "down")
       .map(() => interfaceDown({ role: "container loopback", name: "lo", container })),
-    ...distinctFindings(wiring),
+    ...distinctFindings((await Promise.all(wiring)).flat()),
     ...unaddressed.flatMap((cable) => endFaults(host, container, cable)),
     ...misaddressed,
     // Do not check the container's routes if one of its addresses is missing or wrong: the kernel

@@ -31,6 +31,11 @@ const rivalBridge = (name: string): string =>
   `ip link add ${name} up type bridge; ip address add 172.30.6.1/24 dev ${name}
   ip link set site0 down; ip link set site0 up`;
 
+/** The fixture has no systemd, and its other containers must run again too. */
+const BY_A_RESTART = {
+  follows: [/^restart (dockerd)/, "restart_engine; docker start site app db on-host"],
+} as const;
+
 const KUBE_CHAINS = ["KUBE-SERVICES", "KUBE-SEP"];
 
 export const AT_A_PUBLISHED_PORT: readonly PortFault[] = [
@@ -131,6 +136,17 @@ export const AT_A_PUBLISHED_PORT: readonly PortFault[] = [
     finds: "cable-elsewhere",
   },
   {
+    what: "the veth pair was deleted",
+    breaks: 'ip link del "$(veth_of site)"',
+    finds: "cable-missing",
+  },
+  {
+    what: "the bridge was deleted",
+    breaks: "ip link del site0",
+    finds: "bridge-missing",
+    ...BY_A_RESTART,
+  },
+  {
     what: "the container has lost its address",
     breaks: "inside site ip address flush dev eth0",
     finds: "address-missing",
@@ -178,6 +194,35 @@ export const AT_A_PUBLISHED_PORT: readonly PortFault[] = [
     breaks: `ip neigh replace ${ADDRESS} lladdr ${OTHER_MAC} dev site0`,
     finds: "neighbour-fixed",
     tidies: "ip neigh flush dev site0 nud all",
+  },
+  {
+    what: "the host has learned a wrong ARP entry for the container",
+    // Unlike a reachable entry, an entry in the state noarp outlasts the test.
+    breaks: `ip neigh replace ${ADDRESS} lladdr ${OTHER_MAC} dev site0 nud noarp`,
+    finds: "neighbour-wrong",
+    tidies: "ip neigh flush dev site0 nud all",
+  },
+  {
+    what: "a Docker subnet contains the visitor's address",
+    breaks: "docker network create --subnet 203.0.113.0/25 clash",
+    finds: "subnet-overlap",
+    follows: [/create (\S+) again/, "docker network rm $1"],
+    spares: ["host", "app"],
+  },
+  {
+    what: "the container routes its replies to the visitor into a tunnel",
+    breaks: `inside site sh -ec 'ip tuntap add tun0 mode tun; ip link set tun0 up
+      ip route add 203.0.113.0/24 dev tun0 table 9; ip rule add table 9'`,
+    finds: "route-asymmetric",
+    isDeliberate: true,
+    spares: ["host", "app"],
+  },
+  {
+    what: "the FORWARD chain was flushed",
+    breaks: "iptables -P FORWARD DROP; iptables -F FORWARD",
+    finds: "engine-rules",
+    spares: ["host", "app"],
+    ...BY_A_RESTART,
   },
   {
     what: "the bridge sends the container's frames to another port",

@@ -82,6 +82,8 @@ describe("the gateway address of docker0", () => {
     return { network, asked };
   };
 
+  const parsed = (link: object) => parseInterfaces(JSON.stringify([link]))[0] ?? assert.fail();
+
   it("comes from the engine, which reports the gateway from its second start on", async () => {
     const { network, asked } = await networkOf(
       [{ Subnet: "172.17.0.0/16", Gateway: "172.17.0.1" }],
@@ -93,10 +95,7 @@ describe("the gateway address of docker0", () => {
   it("is docker0's address inside the subnet if the engine reports no gateway", async () => {
     const { network } = await networkOf([{ Subnet: "172.17.0.0/16" }], ["192.0.2.1", "172.17.0.9"]);
     assert.equal(network.gateway, "172.17.0.9");
-    assert.deepEqual(
-      bridgeFaults(network, parseInterfaces(JSON.stringify([docker0("172.17.0.9")]))),
-      [],
-    );
+    assert.deepEqual(bridgeFaults(network, parsed(docker0("172.17.0.9"))), []);
   });
   it("is the IPv4 address if the network also has an IPv6 gateway", async () => {
     const six = { Subnet: "fd00::/64", Gateway: "fd00::1" };
@@ -106,7 +105,7 @@ describe("the gateway address of docker0", () => {
   it("is undefined and reported as missing if neither the engine nor docker0 has it", async () => {
     const { network } = await networkOf([{ Subnet: "172.17.0.0/16" }], []);
     assert.equal(network.gateway, undefined);
-    const [lost, ...more] = bridgeFaults(network, parseInterfaces(JSON.stringify([docker0()])));
+    const [lost, ...more] = bridgeFaults(network, parsed(docker0()));
     assert.deepEqual(
       [lost?.id, lost?.fix, more],
       ["address-missing", "ip address add 172.17.0.1/16 broadcast + dev docker0", []],

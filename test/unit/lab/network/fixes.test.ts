@@ -163,9 +163,7 @@ const PRODUCERS: Readonly<Record<string, (text: string) => Case | Promise<Case>>
     call("ip link delete X", name),
   ],
   "the name of a bridge": (name) => [
-    fixOf(
-      bridgeFaults(bridgeNetwork("n", name, "10.0.0.0/24"), [{ name, state: "down" } as never]),
-    ),
+    fixOf(bridgeFaults(bridgeNetwork("n", name, "10.0.0.0/24"), { name, state: "down" } as never)),
     call("ip link set dev X up", name),
   ],
   "the name of a routing table": async (table) => {
