@@ -75,7 +75,7 @@ export function itSharesImages(fixture: () => Fixture): void {
   });
 
   it("reports why a pull or a build failed, and leaves no image behind", async () => {
-    const absent = `${fixture().registry.hostImages.tiny}:absent`;
+    const absent = `${fixture().registry.hostImages.tiny}_absent`;
     await assert.rejects(
       stack.up(having({ plain: { pulled: absent } })),
       naming(absent, "the-advice"),
