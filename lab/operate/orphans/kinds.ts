@@ -109,7 +109,7 @@ export const ORPHAN_KINDS = kinds({
   },
   receipts: {
     script: new URL("receipts.sh", import.meta.url),
-    isNamed: (name) => /^\/run(\/user\/\d+)?$/.test(name),
+    isNamed: (name) => ["/run", "/run/lock", "/tmp"].includes(name),
     madeBy: () => [],
     mark: OWNERS_LINE,
   },

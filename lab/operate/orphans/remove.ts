@@ -77,7 +77,8 @@ function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promis
   });
   const bounded = ["timeout", "-k", String(KILL_SEC), String(SCRIPT_SEC)];
   const text = `${variables}\n${withVerbs(readScript(marked.script))}`;
-  return on.run([...bounded, "sh", "-c", text, "sh", "down"], (SCRIPT_SEC + 2 * KILL_SEC) * 1_000);
+  // The script of an etcd member is longer than the 128 KiB that Linux allows for an argument.
+  return on.run([...bounded, "sh", "-s", "--", "down"], (SCRIPT_SEC + 2 * KILL_SEC) * 1_000, text);
 }
 
 /** The docker command that lists the ids of all objects, for each kind of Docker object. */
