@@ -8,7 +8,7 @@
 #   NAME.result  dockernet_run of the last up or update that has succeeded, and then its output
 #
 # Variables, all empty for a script that keeps no receipt:
-#   dockernet_object  a hash of the script's name and identity
+#   dockernet_object  a hash of the script's name and identity, after cluster- for a cluster's object
 #   dockernet_run     a hash of the script's text and variables
 #   dockernet_owner   the owner mark (project/stack)
 
@@ -65,6 +65,20 @@ dockernet_note_result() { dockernet_write_receipt result "${dockernet_run-}" "$1
 dockernet_remove_receipt() {
   dockernet_remove_receipt_file result
   dockernet_remove_receipt_file begun
+}
+
+# Removes this stack's receipts of a cluster's objects, for a down that takes this host out of the
+# cluster. The script of such an object moves to another manager without a down on this host.
+dockernet_remove_cluster_receipts() {
+  local dockernet_file dockernet_line
+  [ -n "$dockernet_receipt" ] || return 0
+  for dockernet_file in "${dockernet_receipt%/*}"/dockernet-cluster-*.begun; do
+    # shellcheck disable=SC3067 # dash, bash and BusyBox have -O
+    [ -O "$dockernet_file" ] || continue
+    dockernet_line=$(cat "$dockernet_file") || return
+    [ "${dockernet_line#* }" = "${dockernet_owner-}" ] || continue
+    rm -f "${dockernet_file%.begun}.result" "$dockernet_file"
+  done
 }
 
 # Succeeds if this script, with these variables, has made the object that is on the host.

@@ -18,12 +18,22 @@ import { machineOf } from "../machines/recorded.ts";
 export const shortHash = (...parts: readonly unknown[]): string =>
   createHash("sha256").update(JSON.stringify(parts)).digest("hex").slice(0, 16);
 
-export const receiptVariables = (
-  object: readonly unknown[],
-  run: readonly unknown[],
-  owner: string,
-): Record<string, string> =>
-  ReceiptRecord.format({ object: shortHash(...object), run: shortHash(...run), owner });
+interface Receipt {
+  readonly object: readonly unknown[];
+  readonly isOfCluster: boolean;
+  readonly run: readonly unknown[];
+  readonly owner: string;
+}
+
+export function receiptVariables({
+  object,
+  isOfCluster,
+  run,
+  owner,
+}: Receipt): Record<string, string> {
+  const name = `${isOfCluster ? "cluster-" : ""}${shortHash(...object)}`;
+  return ReceiptRecord.format({ object: name, run: shortHash(...run), owner });
+}
 
 /**
  * Runs a verb with the text, the variables and the login that a state has for a script. A script of

@@ -88,7 +88,8 @@ export function describeStep(
     const identity = (args.identity ?? []).map((each) => values[each]);
     const object = [stepIdOf(name, script), resourceName, identity];
     const run = [assignments(values), code];
-    const receipt = keepsReceipt && receiptVariables(object, run, owner);
+    const isOfCluster = livesOnCluster(args);
+    const receipt = keepsReceipt && receiptVariables({ object, isOfCluster, run, owner });
     return `${assignments({ ...values, ...receipt })}\n${code}`;
   });
   const isIdle = args.once === true || isGone(args.reaches ?? host);

@@ -96,6 +96,7 @@ down() {
   # Until then the engine depends on etcd, which may be down.
   remove_gwbridge
   rmdir --ignore-fail-on-non-empty "$DROP_INS" 2>/dev/null || :
+  dockernet_remove_cluster_receipts
   rm -rf "$STATE"
 }
 

@@ -95,6 +95,7 @@ down() {
   fi
   remove_reattach_unit
   remove_gwbridge
+  dockernet_remove_cluster_receipts
   rm -rf "$STATE"
 }
 

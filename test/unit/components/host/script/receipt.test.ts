@@ -85,6 +85,19 @@ describe("a script whose run Pulumi has not recorded", () => {
     assert.equal(readFileSync(at("object"), "utf8"), "one\n");
   });
 
+  it("loses its receipt of a cluster's object when its own stack takes the host out of the cluster", async () => {
+    const ofCluster = (text: string) => text.replace("dockernet_object=", "$&cluster-");
+    const script = { ...pending(), outputs: { stdin: ofCluster(textOf()) } };
+    const leaving = textOf().replace("down() {", "$& dockernet_remove_cluster_receipts;");
+    assert.equal(fakes.sh(script.outputs.stdin, { verb: "up" }).status, 0);
+    const outputs = [];
+    for (const text of [leaving.replace("p/", "other/"), leaving]) {
+      assert.equal(fakes.sh(text, { verb: "down" }).status, 0);
+      outputs.push(unframed(await unrecordedOutputOf(script, ".")));
+    }
+    assert.deepEqual(outputs, ["made one", undefined]);
+  });
+
   it("has no receipt before its run, after a refusal, an undo or a down, or for other variables", async () => {
     const outputs = [await outputOf()];
     for (const obstacle of ["refused", "broken"]) {
