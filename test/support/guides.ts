@@ -6,6 +6,11 @@ import { PROJECT } from "../../toolchain/environment.ts";
 const textOfGuide = (name: string): string =>
   readFileSync(join(PROJECT, "docs/guides", name), "utf8");
 
+function sectionOfGuide(name: string, heading: string): string {
+  const sections = textOfGuide(name).split(/^## /m);
+  return sections.find((each) => each.startsWith(heading)) ?? assert.fail(heading);
+}
+
 function blocksIn(text: string, language: string): string[] {
   const fenced = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms");
   return [...text.matchAll(fenced)].map(([, block = ""]) => block);
@@ -25,8 +30,7 @@ export interface Recipe {
 }
 
 function recipeUnder(heading: string, file = "index.ts"): Recipe {
-  const sections = textOfGuide("operating-application.md").split(/^## /m);
-  const section = sections.find((each) => each.startsWith(heading)) ?? assert.fail(heading);
+  const section = sectionOfGuide("operating-application.md", heading);
   const pairs = blocksIn(section, "diff")
     .join("")
     .matchAll(/^-(.*)\n\+(.*)$/gm);
@@ -46,7 +50,7 @@ export const RECIPES = {
   rename: recipeUnder("Renaming the stack"),
 };
 
-const [beginning, forProgram, forLabs] = blocksOfGuide("teams.md").slice(-3);
+const [beginning, forProgram, forLabs] = blocksIn(sectionOfGuide("teams.md", "A CI job"), "sh");
 
 /** The two forms of the script in "A CI job". */
 export const CI_JOBS = { program: `${beginning}${forProgram}`, labs: `${beginning}${forLabs}` };

@@ -298,10 +298,10 @@ describe("lab sweep's inventory of the Pulumi state", () => {
   });
 
   it("protects the receipts on every host as long as the state has any object", () => {
-    const found = [thing("receipts", "/run"), thing("receipts", "/run/user/1000", "vm")];
+    const found = [thing("receipts", "/run"), thing("receipts", "/run/lock", "vm")];
     const state = known(script("NetworkNamespace", "remote", "test1@other", { triggers: [] }));
     assert.deepEqual(left(state, ...found), []);
-    assert.deepEqual(left(known(), ...found), ["/run@undefined", "/run/user/1000@vm"]);
+    assert.deepEqual(left(known(), ...found), ["/run@undefined", "/run/lock@vm"]);
   });
 
   it("matches etcd members, cluster stores and swarm nodes by host and name", () => {

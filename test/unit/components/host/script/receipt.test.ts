@@ -91,7 +91,7 @@ describe("a script whose run Pulumi has not recorded", () => {
     const leaving = textOf().replace("down() {", "$& dockernet_remove_cluster_receipts;");
     assert.equal(fakes.sh(script.outputs.stdin, { verb: "up" }).status, 0);
     const outputs = [];
-    for (const text of [leaving.replace("p/", "other/"), leaving]) {
+    for (const text of [leaving.replace(`p/${id}`, "p/other"), leaving]) {
       assert.equal(fakes.sh(text, { verb: "down" }).status, 0);
       outputs.push(unframed(await unrecordedOutputOf(script, ".")));
     }
