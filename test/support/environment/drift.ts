@@ -22,6 +22,11 @@ export async function previewChanges(stack: TestStack, options: PreviewOptions =
     events.flatMap(({ diagnosticEvent: each }) =>
       each && beginning.test(each.message) ? [short(each.urn)] : [],
     );
+  // Recreating or starting a container also replaces the container's `-ready` resource. Do not count
+  // that replacement as a removal.
+  const renewedWaits = steps
+    .filter(({ op, urn }) => op === "create" || (op === "update" && urn.endsWith("-restart")))
+    .map(({ urn }) => `${short(urn).replace(/-restart$/, "")}-ready`);
   return {
     stdout,
     operations: Object.keys(changeSummary),
@@ -30,14 +35,10 @@ export async function previewChanges(stack: TestStack, options: PreviewOptions =
     updated: steps
       .filter(({ op, urn }) => op === "update" || (op === "create" && urn.endsWith("-reconnect")))
       .map(({ urn }) => short(urn).replace(/-reconnect$/, "")),
-    // Recreating a missing container also replaces the container's `-ready` resource. Do not count
-    // that replacement as a removal.
     removed: steps
       .filter(({ op }) => /delete|replace/.test(op))
       .map(({ urn }) => short(urn))
-      .filter(
-        (name) => !steps.some(({ op, urn }) => op === "create" && `${short(urn)}-ready` === name),
-      ),
+      .filter((name) => !renewedWaits.includes(name)),
     drifted: warned(/drift: \S/),
     unknown: warned(/left unchanged: \S/),
   };
