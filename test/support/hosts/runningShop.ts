@@ -48,8 +48,9 @@ export function shopOfSuite(adapt?: (owner: ShopOwner, hosts: BareHosts) => Prom
   before(async () => {
     owner = await makeShopOwner("first", team, hosts(), await tarballOf());
     await createShop(owner, hosts(), ["dbPassword=unused"]);
+    await owner.runs("pulumi config set --secret dbPassword correct-horse");
     await adapt?.(owner, hosts());
-    await owner.runs(`pulumi config set --secret dbPassword correct-horse; ${QUICK_UP}`);
+    await owner.runs(QUICK_UP);
     await hasItsRows();
   });
   after(() => owner?.remove());
