@@ -36,8 +36,20 @@ async function listed<T extends z.ZodType>(
   return readJson(z.array(entry), printed || "[]", command);
 }
 
-export const neighboursIn = (netns: Netns): Promise<z.infer<typeof Neighbour>[]> =>
-  listed(netns, Neighbour, "ip -j -4 neigh show nud all");
+/**
+ * Returns the resolved ARP entries, except those that the kernel fills with the interface's own MAC
+ * address because the interface has no ARP.
+ */
+export async function neighboursIn(netns: Netns): Promise<z.infer<typeof Neighbour>[]> {
+  const entries = await listed(netns, Neighbour, "ip -j -4 neigh show nud all");
+  const macOf = (dev: string | undefined) =>
+    netns.interfaces.find(({ name }) => name === dev)?.link.mac;
+  return entries.filter(
+    ({ dev, lladdr, state }) =>
+      lladdr !== undefined && !(state.includes("NOARP") && lladdr === macOf(dev)),
+  );
+}
+
 export const fdbIn = (netns: Netns): Promise<z.infer<typeof FdbEntry>[]> =>
   listed(netns, FdbEntry, "bridge -j fdb show");
 export const bridgePortsIn = (netns: Netns): Promise<z.infer<typeof BridgePort>[]> =>
