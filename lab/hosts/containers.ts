@@ -93,7 +93,7 @@ export const readContainers = (json: string): Container[] =>
       paused: State.Paused,
       pid: State.Pid,
       namespaceFile: NetworkSettings.SandboxKey,
-      health: State.Health?.Status ?? "-",
+      health: State.Health?.Status || "-",
       addresses: byNetwork(inspected, ({ IPAddress }) => IPAddress),
       published: Object.entries(NetworkSettings.Ports ?? {})
         .flatMap(([port, bound]) => (bound ?? []).map((b) => `${b.HostIp}:${b.HostPort}->${port}`))
