@@ -50,12 +50,14 @@ const { clientUrls, token: clusterToken } = new dockernet.EtcdCluster("etcd", {
   members,
   tls: false,
 });
+const peers = hosts.map(({ address }) => address);
 const engines = hosts.map(({ name, address, host }) => {
   const endpoint = clientUrls.apply((urls) => urls[name]);
   return {
     host,
     address,
-    store: new dockernet.ClusterStoreEngine(name, { host, address, endpoint, clusterToken }).store,
+    store: new dockernet.ClusterStoreEngine(name, { host, address, peers, endpoint, clusterToken })
+      .store,
   };
 });
 const demo = new dockernet.OverlayNetwork("demo", {
