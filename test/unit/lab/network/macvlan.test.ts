@@ -100,7 +100,8 @@ describe("the diagnosis of a container on a macvlan network", () => {
       inside: own,
       outside: others,
     };
-    return driverOf(network).wiring?.({ name: "this host" }, wired) ?? assert.fail();
+    const found = driverOf(network).wiring?.({ name: "this host" } as never, wired);
+    return Array.isArray(found) ? found : assert.fail();
   };
   const titles = (...args: Parameters<typeof faults>) => faults(...args).map(({ what }) => what);
 

@@ -28,9 +28,8 @@ describe("an ipvlan network", () => {
     const own = parseInterfaces(JSON.stringify(inside));
     const outside = parseInterfaces(JSON.stringify([{ ifindex: 4, ifname: "eth1", flags }]));
     const wired = { container, network, cables: [], inside: own, outside };
-    return driverOf(network)
-      .wiring?.({ name: "this host" }, wired)
-      .map(({ id }) => id);
+    const found = driverOf(network).wiring?.({ name: "this host" } as never, wired);
+    return Array.isArray(found) ? found.map(({ id }) => id) : assert.fail();
   };
 
   it("has its own driver description, and reports a wrong mode or a missing interface", () => {
