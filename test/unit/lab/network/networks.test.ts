@@ -75,7 +75,10 @@ describe("a container whose veth peer is not attached to a bridge", () => {
   const inside = [
     { ...veth, ifindex: 2, ifname: "eth0", link_index: 9, link_netnsid: 0, addr_info: address },
   ];
-  const outside = [{ ...veth, ifindex: 9, ifname: "veth1", link_index: 2, link_netnsid: 1 }];
+  const outside = [
+    { ...veth, ifindex: 9, ifname: "veth1", link_index: 2, link_netnsid: 1 },
+    { flags, ifindex: 3, ifname: "br-1", linkinfo: { info_kind: "bridge" } },
+  ];
   const container = {
     name: "a",
     pid: 7,
