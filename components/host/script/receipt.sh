@@ -8,7 +8,7 @@
 #   NAME.result  dockernet_run of the last up or update that has succeeded, and then its output
 #
 # Variables, all empty for a script that keeps no receipt:
-#   dockernet_object  a hash of the script's name and identity; a cluster's object adds cluster-
+#   dockernet_object  a hash of the script's name and identity, prefixed with cluster- in a cluster
 #   dockernet_run     a hash of the script's text and variables
 #   dockernet_owner   the owner mark (project/stack)
 
