@@ -4,6 +4,7 @@ import {
   COMPOSE_SERVICE,
   InspectedContainer,
   type InspectedEndpoint,
+  withoutEmptyHealth,
 } from "../../components/internal/index.ts";
 import { filterByLabels } from "./labels.ts";
 import { readJson } from "./readJson.ts";
@@ -83,8 +84,10 @@ export interface ContainerDetails {
   readonly aliases: Readonly<Record<string, readonly string[]>>;
 }
 
+const Inspected = z.array(InspectedContainer.transform(withoutEmptyHealth));
+
 export const readContainers = (json: string): Container[] =>
-  readJson(z.array(InspectedContainer), json, "docker container inspect").map((inspected) => {
+  readJson(Inspected, json, "docker container inspect").map((inspected) => {
     const { Id, Name, State, Config, NetworkSettings } = inspected;
     return {
       id: Id,
@@ -93,7 +96,7 @@ export const readContainers = (json: string): Container[] =>
       paused: State.Paused,
       pid: State.Pid,
       namespaceFile: NetworkSettings.SandboxKey,
-      health: State.Health?.Status || "-",
+      health: State.Health?.Status ?? "-",
       addresses: byNetwork(inspected, ({ IPAddress }) => IPAddress),
       published: Object.entries(NetworkSettings.Ports ?? {})
         .flatMap(([port, bound]) => (bound ?? []).map((b) => `${b.HostIp}:${b.HostPort}->${port}`))

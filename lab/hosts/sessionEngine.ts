@@ -18,7 +18,7 @@ export class SessionEngine extends EngineReader {
   }
 
   async inspect(container: string): Promise<InspectedContainer | undefined> {
-    const [found] = await this.existing<InspectedContainer>("container", [container]);
+    const [found] = await this.existingContainers([container]);
     return found;
   }
 

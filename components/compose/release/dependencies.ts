@@ -1,5 +1,5 @@
 import type { Outcome } from "../../container/declare/release.ts";
-import { judgeAtAGlance, reportsHealth } from "../../container/watch/life.ts";
+import { judgeAtAGlance } from "../../container/watch/life.ts";
 import { replicasOf, runningServices } from "../model/services.ts";
 import type { ComposeModel } from "../model/types.ts";
 import type { PlannedService } from "../plan/types.ts";
@@ -29,7 +29,7 @@ export async function isSurelyHealthy({ engine, id, isStarted, life }: Outcome):
   const found = id === undefined ? undefined : await engine?.inspect(id);
   const verdict = judgeAtAGlance(life, found);
   if (verdict === "completed") return true;
-  return verdict === "serving" && (reportsHealth(found) || !isStarted);
+  return verdict === "serving" && (found?.State.Health !== undefined || !isStarted);
 }
 
 /**

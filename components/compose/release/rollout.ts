@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import pWaitFor from "p-wait-for";
 import type { ContainerContext } from "../../container/declare/context.ts";
 import type { Outcome } from "../../container/declare/release.ts";
-import { isFine, judgeAtAGlance, reportsHealth } from "../../container/watch/life.ts";
+import { isFine, judgeAtAGlance } from "../../container/watch/life.ts";
 import type { Engine } from "../../host/engine/engine.ts";
 import { logInfo } from "../../internal/pulumi/log.ts";
 import { connection, refusal } from "../../internal/pulumi/sdk.ts";
@@ -117,7 +117,7 @@ export class Rollout {
 
   private async pauseAfter(replica: string, engine: Engine): Promise<void> {
     const found = (await this.inspect([replica], engine)).get(replica);
-    const pauseSec = pauseSecOf(this.args.service.declared, reportsHealth(found));
+    const pauseSec = pauseSecOf(this.args.service.declared, found?.State.Health !== undefined);
     const end = Date.now() + 1000 * pauseSec;
     // With Pulumi's Automation API, this process keeps running after the update has ended.
     await pWaitFor(() => Date.now() >= end || !connection()?.isOpen(), { interval: 100 });

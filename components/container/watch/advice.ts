@@ -1,6 +1,5 @@
 import { isLab } from "../../internal/pulumi/commandLines.ts";
 import type { ContainerArgs } from "../args/args.ts";
-import { reportsHealth } from "./life.ts";
 import type { Advice, FailedStart } from "./report.ts";
 
 /** A likely cause of a failed start, and the argument of `Container` that would help. */
@@ -60,7 +59,7 @@ function hintFor(
     ];
   }
   if (probe) return undefined;
-  return hasHealthcheck || reportsHealth({ State })
+  return hasHealthcheck || State.Health
     ? ["no health probe has finished yet.", "Raise `healthTimeoutSec`."]
     : ["`healthTimeoutSec` is shorter than `stayUpSec`."];
 }

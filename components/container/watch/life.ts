@@ -42,10 +42,6 @@ interface Observation {
   readonly wasStopped?: boolean;
 }
 
-/** For a container without a health check, Podman reports a health with an empty status. */
-export const reportsHealth = (found: Pick<InspectedContainer, "State"> | undefined): boolean =>
-  Boolean(found?.State.Health?.Status);
-
 /** Judges a container's state. The wait, the revival and the release share this verdict. */
 export function judge(
   { kind, healthcheck }: Life,
@@ -58,10 +54,10 @@ export function judge(
   if (Status === "exited" || Status === "dead") return "dead";
   if (Status !== "running") return "halted";
   if (kind === "job") return isSteady ? "working" : "unsteady";
-  if (!reportsHealth(found) && healthcheck === "required") return "lacks check";
-  if (!reportsHealth(found) || healthcheck === "ignored") return isSteady ? "serving" : "unsteady";
-  if (Health?.Status === "healthy") return "serving";
-  return Health?.Status === "starting" ? "starting" : "unhealthy";
+  if (!Health && healthcheck === "required") return "lacks check";
+  if (!Health || healthcheck === "ignored") return isSteady ? "serving" : "unsteady";
+  if (Health.Status === "healthy") return "serving";
+  return Health.Status === "starting" ? "starting" : "unhealthy";
 }
 
 export const isFine = (verdict: Verdict): boolean =>

@@ -93,11 +93,11 @@ export class Engine extends EngineReader {
 
   /** Inspects the named containers, skipping any container that does not exist on the engine. */
   async inspectAll(names: readonly string[]): Promise<readonly InspectedContainer[]> {
-    if (!pulumi.runtime.isDryRun()) return this.existing("container", names);
+    if (!pulumi.runtime.isDryRun()) return this.existingContainers(names);
     const { containers } = this.previewed;
     const known = names.flatMap((name) => containers.get(name) ?? []);
     const others = names.filter((name) => !containers.has(name));
-    const found = await this.existing<InspectedContainer>("container", others);
+    const found = await this.existingContainers(others);
     for (const each of found) containers.set(each.Id, each).set(each.Name.slice(1), each);
     return [...known, ...found];
   }

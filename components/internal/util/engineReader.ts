@@ -1,7 +1,12 @@
 import { hostAddress } from "./cidr.ts";
 import { forTerminal } from "./controlCharacters.ts";
 import { GWBRIDGE } from "./dockerNames.ts";
-import type { InspectedContainer, InspectedNetwork, SwarmMembership } from "./inspected.ts";
+import {
+  type InspectedContainer,
+  type InspectedNetwork,
+  type SwarmMembership,
+  withoutEmptyHealth,
+} from "./inspected.ts";
 import { inspectObjects, type ObjectKind } from "./inspectObjects.ts";
 
 /** The questions to a Docker engine that both a Pulumi program and the `lab` command ask. */
@@ -43,6 +48,11 @@ export abstract class EngineReader {
     if (!info.Swarm?.LocalNodeState)
       throw new Error(forTerminal(info.ServerErrors?.[0] ?? "no answer"));
     return info.Swarm;
+  }
+
+  protected async existingContainers(names: readonly string[]): Promise<InspectedContainer[]> {
+    const found = await this.existing<InspectedContainer>("container", names);
+    return found.map(withoutEmptyHealth);
   }
 
   protected async existing<T>(kind: ObjectKind, names: readonly string[]): Promise<readonly T[]> {

@@ -86,6 +86,12 @@ export const InspectedContainer = z.object({
 });
 export type InspectedContainer = z.infer<typeof InspectedContainer>;
 
+/** For a container without a health check, Podman reports a health with an empty status. */
+export function withoutEmptyHealth(container: InspectedContainer): InspectedContainer {
+  if (container.State.Health?.Status !== "") return container;
+  return { ...container, State: { ...container.State, Health: undefined } };
+}
+
 export interface ImageIdentity {
   readonly Id: string;
   /** Each entry is `REPOSITORY@DIGEST`. */

@@ -51,7 +51,6 @@ describe("the verdict on a container", () => {
     [{ ...quit, Status: "restarting" }, {}, "halted", "halted", "halted"],
     [{ ...running("healthy"), Status: "paused" }, {}, "halted", "halted", "halted"],
     [running(), {}, "serving", "serving", "working"],
-    [{ ...running(), Health: { Status: "" } }, {}, "serving", "serving", "working"],
     [running(), { isSteady: false }, "unsteady", "unsteady", "unsteady"],
     [running("healthy"), { isSteady: false }, "serving", "serving", "unsteady"],
     [running("starting"), {}, "starting", "starting", "working"],

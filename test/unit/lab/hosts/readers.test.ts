@@ -68,6 +68,12 @@ describe("parsing the output of docker and ip", () => {
     });
   });
 
+  it("takes Podman's empty health for no health check", () => {
+    const State = { ...inspected().State, Health: { Status: "", Log: null } };
+    const [container] = readContainers(JSON.stringify([inspected({ State })]));
+    assert.equal(container?.health, "-");
+  });
+
   it("returns a container's links by alias, and the output of its last health check", () => {
     const Log = [{ Output: "no\n" }, { Output: "connection refused\n" }];
     const State = {

@@ -49,10 +49,25 @@ describe("Engine, which queries the engine of a Docker provider", () => {
     await assert.rejects(engine.inspectAll(["a", "b"]));
   });
 
+  it("takes Podman's empty health for no health check", async () => {
+    const container = (Id: string, Status: string) => ({
+      Id,
+      Name: Id,
+      State: { Health: { Status } },
+    });
+    const answer = JSON.stringify([container("a", ""), container("b", "starting")]);
+    const engine = await engineWith(`echo '${answer}'`);
+    const found = await engine.inspectAll(["a", "b"]);
+    assert.deepEqual(
+      found.map(({ State }) => State.Health),
+      [undefined, { Status: "starting" }],
+    );
+  });
+
   it("asks each question once in a preview, and every time in an update", async () => {
     const questionsIn = async (isPreview: boolean) => {
       const log = join(scratchFolder(), "log");
-      const engine = await engineWith(`echo >>${log}; echo '[{"Id":"1","Name":"/a"}]'`);
+      const engine = await engineWith(`echo >>${log}; echo '[{"Id":"1","Name":"/a","State":{}}]'`);
       await pulumi.runtime.setMocks(
         { newResource: () => assert.fail(), call: () => assert.fail() },
         "p",
