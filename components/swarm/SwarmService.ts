@@ -16,7 +16,7 @@ import { declaredNodes } from "./cluster/declaredNodes.ts";
 import type { SwarmCluster } from "./SwarmCluster.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./service/args.ts";
 import { describeServiceChange } from "./service/changes.ts";
-import { refuseImageVolumes } from "./service/imageVolumes.ts";
+import { refuseImageVolumes, refuseUnseenVolumes } from "./service/imageVolumes.ts";
 import { constraintFor } from "./service/nodes.ts";
 import { secretsOfService } from "./service/secrets.ts";
 import {
@@ -91,9 +91,16 @@ export class SwarmService extends pulumi.ComponentResource {
     const hasFiles = given.secrets?.length || given.configs?.length;
     const parts = pulumi
       .all([hasFiles ? pulumi.secret(known) : known, clusterId, dataNode])
-      .apply(async ([shape, id, node]) =>
-        partsOn(node, { shape: shape as ResolvedServiceArgs, clusterId: id, last: await last }),
-      );
+      .apply(async ([shape, id, node]) => {
+        const former = await last;
+        const placed = partsOn(node, {
+          shape: shape as ResolvedServiceArgs,
+          clusterId: id,
+          last: former,
+        });
+        if (former && former.spec !== placed.spec) await refuseUnseenVolumes(planned, former.image);
+        return placed;
+      });
     const owner = stackOwner();
     // If `replicas` is a Pulumi output, the number of tasks is not known yet. Treat the number as
     // undefined, so that the rolling update gets the delay that several tasks would need.

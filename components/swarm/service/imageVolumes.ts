@@ -4,14 +4,20 @@ import { type Host, isGone } from "../../host/machines/host.ts";
 import { awaitDependencies, perRun, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { Config } from "../../internal/util/inspected.ts";
+import { reportsAbsence } from "../../internal/util/inspectObjects.ts";
 import { cached } from "../../internal/util/objects.ts";
 import { quote } from "../../internal/util/quote.ts";
 import { anonymousPathsIn, anonymousVolumeProblem, mayLoseVolumes, mountsOf } from "./mounts.ts";
+import { reportSilence } from "./silence.ts";
 import type { Service } from "./types.ts";
 
 // An image's VOLUME gives each task an anonymous volume, and only a node with the image can tell.
 
 type Paths = readonly string[] | undefined;
+/** An error if no node that answers has the image, and a node has not answered. */
+type Answer = Paths | Error;
+
+const isFound = (answer: Answer): answer is readonly string[] => Array.isArray(answer);
 
 /**
  * Throws if the service mounts nothing at a VOLUME of its image. `formerImage` stands in for an
@@ -33,34 +39,53 @@ export async function refuseImageVolumes(service: Service, formerImage?: string)
     );
 }
 
-/** By swarm and image, because many services share an image. */
-const answers = perRun(() => new Map<string, Promise<Paths>>());
+/**
+ * Throws before a service's tasks are replaced, if their image may have a VOLUME of which only a
+ * silent node knows. A service that stays the same needs no answer.
+ */
+export async function refuseUnseenVolumes(service: Service, formerImage: string): Promise<void> {
+  if (!guardsData() || mayLoseVolumes(service.args)) return;
+  const answer = await answerAbout(service, formerImage);
+  if (!(answer instanceof Error)) return;
+  const problem =
+    `cannot tell whether ${formerImage} has a VOLUME, whose data new tasks would lose: ` +
+    `${answer.message}\nTry again when the node answers, or accept the loss with \`removeVolumes: true\`.`;
+  await reportSilence(service, forTerminal(problem));
+}
 
 /** Returns undefined if no node that answers has the image. */
 export async function volumesOfImage(service: Service, image: string | undefined): Promise<Paths> {
+  const answer = await answerAbout(service, image);
+  return isFound(answer) ? answer : undefined;
+}
+
+/** By swarm and image, because many services share an image. */
+const answers = perRun(() => new Map<string, Promise<Answer>>());
+
+async function answerAbout(service: Service, image: string | undefined): Promise<Answer> {
   const clusterId = await valueIfKnown(service.args.clusterId);
   if (image === undefined || clusterId === undefined) return undefined;
   // A dependency may start the hosts, or bring the image.
   await awaitDependencies(service.component, service.opts);
   const key = `${clusterId} ${image}`;
-  const paths = await cached(answers(), key, () => askNodes(service, image));
-  if (!paths) answers().delete(key);
-  return paths;
+  const answer = await cached(answers(), key, () => askNodes(service, image));
+  if (!isFound(answer)) answers().delete(key);
+  return answer;
 }
 
-async function askNodes({ args, declared }: Service, image: string): Promise<Paths> {
+async function askNodes({ args, declared }: Service, image: string): Promise<Answer> {
   const onManager = await askNode(args.manager, image);
-  if (onManager) return onManager;
+  if (isFound(onManager)) return onManager;
   const onNodes = await Promise.all(declared.map(({ host }) => askNode(host, image)));
-  return onNodes.find(Boolean);
+  return onNodes.find(isFound) ?? onManager ?? onNodes.find(Boolean);
 }
 
-/** A silent node must not stop the update of every service. The next run asks again. */
-async function askNode(host: Host, image: string): Promise<Paths> {
+async function askNode(host: Host, image: string): Promise<Answer> {
   if (isGone(host)) return undefined;
   const script = `docker image inspect --format '{{json .Config}}' -- ${quote(image)}`;
   const printed = await askHost(host, script);
-  if (typeof printed !== "string") return undefined;
+  if (printed instanceof Error) return reportsAbsence(printed.message) ? undefined : printed;
+  if (printed === undefined) return undefined;
   const config: Config | null = JSON.parse(printed);
   return Object.keys(config?.Volumes ?? {});
 }

@@ -7,7 +7,6 @@ import { formerHoldersOf, holdersOf, isLeftBehind } from "../../host/data/holder
 import { lossBy, RENAME_REMEDY, renamesBetween } from "../../host/data/renamedVolumes.ts";
 import { type Host, isGone, type SshHost } from "../../host/machines/host.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
-import { reportUnknown } from "../../internal/pulumi/probing.ts";
 import {
   awaitDependencies,
   possibleUrns,
@@ -27,6 +26,7 @@ import { decideDataNode } from "./dataNode.ts";
 import { volumesOfImage } from "./imageVolumes.ts";
 import { anonymousPathsIn, mountsOf, type Store, storesIn } from "./mounts.ts";
 import { isNodeId, type Node, parseNodes } from "./nodes.ts";
+import { reportSilence } from "./silence.ts";
 import type { Service } from "./types.ts";
 
 // Keeps a service with its volumes and folders, and tells the guard for data where these are.
@@ -171,18 +171,12 @@ async function askManager(service: Service): Promise<Node[] | undefined> {
   return printed === undefined ? undefined : parseNodes(printed, service.declared);
 }
 
-/** An update throws if the host does not answer, because its silence proves no absence. */
-async function ask(
-  { component, name }: Service,
-  host: Host,
-  script: string,
-): Promise<string | undefined> {
+/** An update throws if the host does not answer. */
+async function ask(service: Service, host: Host, script: string): Promise<string | undefined> {
   if (isGone(host)) return undefined;
   const printed = await askHost(host, script);
   if (!(printed instanceof Error)) return printed;
-  const reason = `swarm service ${name}: cannot tell which node has its volumes: ${printed.message}`;
-  if (!pulumi.runtime.isDryRun()) throw refusal(reason, component);
-  await reportUnknown(reason, component);
+  await reportSilence(service, `cannot tell which node has its volumes: ${printed.message}`);
   return undefined;
 }
 

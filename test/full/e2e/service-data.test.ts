@@ -137,6 +137,24 @@ describe("a swarm service on two nodes", function () {
     assert.equal(await inTask("b", "ls /data"), "");
   });
 
+  it("keeps its task if only a node that does not answer can tell its image's VOLUME", async () => {
+    const args = { image: "dockernet-test/on-b", replicas: 1, constraints: ["node.role==worker"] };
+    await two.on("b", `docker tag ${IMAGES[0]} ${args.image}`);
+    await two.up(withService({ ...args, removeVolumes: true }));
+    const before = await tasks();
+    const edited = { ...args, environment: { VERSION: "2" } };
+    await two.on("b", "systemctl stop ssh.service");
+    try {
+      await two.up(withService(args));
+      await assert.rejects(two.up(withService(edited)), naming(args.image, "removeVolumes"));
+      assert.deepEqual(await tasks(), before);
+      await two.up(withService({ ...edited, removeVolumes: true }));
+      assert.notDeepEqual(await tasks(), before);
+    } finally {
+      await two.on("b", "systemctl start ssh.service");
+    }
+  });
+
   it("fails its first update if a VOLUME is in an image that only arrives with the task", async () => {
     const image = "dockernet-test/late";
     const late = withService({ image, replicas: 1, constraints: ["node.role==worker"] });
