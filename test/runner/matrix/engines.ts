@@ -35,10 +35,10 @@ async function systemOf(suite: string, log: (line: string) => void): Promise<Nod
 
 const DOCKERD = join(PROJECT, "test", "runner", "matrix", "dockerd.sh");
 /**
- * The newest Docker engine version on the Go module proxy. Both dockerd and docker-proxy are built
- * from that Go module.
+ * The engine release in the module that engine29/go.mod pins, as its releases/versions.yaml names
+ * the release. A build from the module does not know its version.
  */
-const VERSION_29 = "29.1.3";
+const VERSION_29 = "29.8.1";
 const PROGRAMS_29: readonly GoProgram[] = ["dockerd", "docker-proxy"].map((binary) => ({
   name: `engine29-${binary}`,
   folder: "test/runner/matrix/engine29",

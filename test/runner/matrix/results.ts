@@ -58,7 +58,7 @@ ${fit}
 ## Engine settings that make labs fail
 
 \`lab doctor\` names them before the first \`up\`, \`lab explain\` as the cause of a failed check. An engine with \`iptables\`, \`ip-masq\`
-or \`bridge\` off cannot build images, so the doctor also names the labs whose images are missing: here 29.1.3 started without images.
+or \`bridge\` off cannot build images, so the doctor also names the labs whose images are missing: here 29.8.1 started without images.
 
 | engine | \`daemon.json\` | labs that fail | result |
 |---|---|---|---|
