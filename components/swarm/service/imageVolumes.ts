@@ -46,7 +46,9 @@ export async function refuseImageVolumes(service: Service, formerImage?: string)
 export async function refuseUnseenVolumes(service: Service, formerImage: string): Promise<void> {
   if (!guardsData() || mayLoseVolumes(service.args)) return;
   const answer = await answerAbout(service, formerImage);
-  if (!(answer instanceof Error)) return;
+  // The node may have been silent at the first question, and answer only now.
+  if (isFound(answer)) return refuseImageVolumes(service, formerImage);
+  if (!answer) return;
   const problem =
     `cannot tell whether ${formerImage} has a VOLUME, whose data new tasks would lose: ` +
     `${answer.message}\nTry again when the node answers, or accept the loss with \`removeVolumes: true\`.`;
@@ -77,7 +79,8 @@ async function askNodes({ args, declared }: Service, image: string): Promise<Ans
   const onManager = await askNode(args.manager, image);
   if (isFound(onManager)) return onManager;
   const onNodes = await Promise.all(declared.map(({ host }) => askNode(host, image)));
-  return onNodes.find(isFound) ?? onManager ?? onNodes.find(Boolean);
+  const silence = [onManager, ...onNodes].find((answer) => answer instanceof Error);
+  return onNodes.find(isFound) ?? silence;
 }
 
 async function askNode(host: Host, image: string): Promise<Answer> {
