@@ -4,11 +4,12 @@
 # Variables:
 #   TRIAL  a folder for the shims, the script and the results of its last run
 
-# set_up SCRIPT
+# set_up SCRIPT CODE: CODE is the part of SCRIPT that travels compressed.
 set_up() {
   rm -rf "${TRIAL:?}"
   (umask 077 && mkdir -p "$TRIAL/shims")
   printf '%s\n' "$1" >"$TRIAL/script"
+  printf '%s\n' "$2" >"$TRIAL/code"
   write_shim >"$TRIAL/shim"
   chmod +x "$TRIAL/shim"
   # `timeout docker …` counts as a call of docker. Scripts write the path of dockerd into units.
@@ -19,7 +20,7 @@ set_up() {
 
 # Prints the programs on PATH that the script mentions.
 list_programs() {
-  grep -oE '[A-Za-z][A-Za-z0-9_.-]*' "$TRIAL/script" | sort -u | while read -r word; do
+  grep -hoE '[A-Za-z][A-Za-z0-9_.-]*' "$TRIAL/script" "$TRIAL/code" | sort -u | while read -r word; do
     case $(command -v "$word") in /*) echo "$word" ;; esac
   done
 }

@@ -29,6 +29,9 @@ const FUNCTIONS = readScript(new URL("failingCalls.sh", import.meta.url));
 /** Matches the drift that a failure itself proves: etcd cannot use a disk that cannot be read. */
 const FAILURE_IS_FINDING = /its data in \S+ cannot be read/;
 
+/** Matches the calls that only unpack a script's code. */
+const UNPACKS = /^(base64|gzip|node)\./;
+
 interface Run {
   readonly code: number;
   readonly stdout: string;
@@ -40,7 +43,7 @@ interface Run {
 }
 
 function codeIn(script: string): string {
-  const [, packed] = /'([\w+/=]+)' \| base64 -d \| gzip -d/.exec(script) ?? [];
+  const [, packed] = /'([\w+/=]+)' \| (?:base64 -d|node -p) /.exec(script) ?? [];
   return packed ? String(gunzipSync(Buffer.from(packed, "base64"))) : script;
 }
 
@@ -90,11 +93,13 @@ async function failEachCallIn(shell: ScriptShell, script: StoredResource, verb: 
   const subject = `${nameIn(script.urn)} ${verb}`;
   const problems: string[] = [];
 
-  await call(`set_up ${quote(textOf(script, verb))}`);
+  const text = textOf(script, verb);
+  await call(`set_up ${quote(text)} ${quote(codeIn(text))}`);
   try {
     const healthy = await run();
     assert.deepEqual([healthy.code, driftIn(healthy)], [0, undefined], healthy.stderr);
-    assert.ok(healthy.calls.size > 1, `${subject} has not called the shims`);
+    const ownCalls = [...healthy.calls.keys()].filter((id) => !UNPACKS.test(id));
+    assert.ok(ownCalls.length > 1, `${subject} has not called the shims`);
     let before = healthy;
     for (const [id, commandLine] of healthy.calls) {
       const title = `${subject}, ${id} (${commandLine})`;
