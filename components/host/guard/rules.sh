@@ -41,7 +41,8 @@ apply_claims() {
   done
   dropping_rules=$(print_container_rules "$claims") || return
   for_containers write_chain iptables $CHAIN "$dropping_rules" || return
-  for_containers print_chain iptables $CHAIN >"$STATE/containers"
+  listing=$(for_containers print_chain iptables $CHAIN) || return
+  echo "$listing" >"$STATE/containers"
 }
 
 # for_containers COMMAND...: runs a function of chains.sh on the chain for forwarded packets. In the
