@@ -14,7 +14,7 @@ import type { Service } from "./types.ts";
 // An image's VOLUME gives each task an anonymous volume, and only a node with the image can tell.
 
 type Paths = readonly string[] | undefined;
-/** An error if no node that answers has the image, and a node has not answered. */
+/** An Error means that a node was silent, and that no other node has the image. */
 type Answer = Paths | Error;
 
 const isFound = (answer: Answer): answer is readonly string[] => Array.isArray(answer);
@@ -46,7 +46,7 @@ export async function refuseImageVolumes(service: Service, formerImage?: string)
 export async function refuseUnseenVolumes(service: Service, formerImage: string): Promise<void> {
   if (!guardsData() || mayLoseVolumes(service.args)) return;
   const answer = await answerAbout(service, formerImage);
-  // The node may have been silent at the first question, and answer only now.
+  // The node may have been silent when `refuseImageVolumes` last asked.
   if (isFound(answer)) return refuseImageVolumes(service, formerImage);
   if (!answer) return;
   const problem =

@@ -137,7 +137,7 @@ describe("a swarm service on two nodes", function () {
     assert.equal(await inTask("b", "ls /data"), "");
   });
 
-  it("keeps its task if only a node that does not answer can tell its image's VOLUME", async () => {
+  it("keeps its task while the only node with the image does not answer", async () => {
     const args = { image: "dockernet-test/on-b", replicas: 1, constraints: ["node.role==worker"] };
     await two.on("b", `docker tag ${IMAGES[0]} ${args.image}`);
     await two.up(withService({ ...args, removeVolumes: true }));

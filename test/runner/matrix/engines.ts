@@ -35,8 +35,8 @@ async function systemOf(suite: string, log: (line: string) => void): Promise<Nod
 
 const DOCKERD = join(PROJECT, "test", "runner", "matrix", "dockerd.sh");
 /**
- * The engine release in the module that engine29/go.mod pins, as its releases/versions.yaml names
- * the release. A build from the module does not know its version.
+ * The Docker version of the module that engine29/go.mod pins, from the module's
+ * releases/versions.yaml. A build does not know its version without this value.
  */
 const VERSION_29 = "29.8.1";
 const PROGRAMS_29: readonly GoProgram[] = ["dockerd", "docker-proxy"].map((binary) => ({

@@ -30,7 +30,7 @@ const FUNCTIONS = readScript(new URL("failingCalls.sh", import.meta.url));
 const FAILURE_IS_FINDING = /its data in \S+ cannot be read/;
 
 /** Matches the calls that only unpack a script's code. */
-const UNPACKS = /^(base64|gzip|node)\./;
+const UNPACKS = /^(base64|gzip)\./;
 
 interface Run {
   readonly code: number;
@@ -43,7 +43,7 @@ interface Run {
 }
 
 function codeIn(script: string): string {
-  const [, packed] = /'([\w+/=]+)' \| (?:base64 -d|node -p) /.exec(script) ?? [];
+  const [, packed] = /'([\w+/=]+)' \| base64 -d \| gzip -d/.exec(script) ?? [];
   return packed ? String(gunzipSync(Buffer.from(packed, "base64"))) : script;
 }
 
