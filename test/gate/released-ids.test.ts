@@ -21,11 +21,6 @@ const SOURCES = [
   "components/host/path/*.ts",
   "components/reachability/*.ts",
   "components/internal/ssh/*.ts",
-  // The same folders, as 1.5.0 names them.
-  "components/etcd-cluster/*.sh",
-  "components/firewall/*.ts",
-  "components/host-path/*.ts",
-  "components/ssh-session/*.ts",
 ];
 
 const sourceAt = (...commit: string[]) =>

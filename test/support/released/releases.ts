@@ -99,6 +99,14 @@ export const RELEASES: readonly Release[] = [
     hasEtcdOnVolume: true,
     builds: "npm run build",
   },
+  {
+    commit: "cbf80df7",
+    keeps: "web|flask|redis|docker-node",
+    backs: true,
+    swarms: true,
+    hasEtcdOnVolume: true,
+    builds: "npm run build",
+  },
 ];
 
 /** The labs that the upgrade tests deploy with each release. */

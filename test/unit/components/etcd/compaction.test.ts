@@ -6,7 +6,6 @@ import {
   EtcdRosterRecord,
 } from "../../../../components/internal/state/records/etcd.ts";
 import { decryptedResources } from "../../../support/released/decrypted.ts";
-import { RELEASES } from "../../../support/released/releases.ts";
 
 describe("the compaction of an etcd cluster over several updates", () => {
   const FLAG = { "auto-compaction-retention": "72h" };
@@ -36,15 +35,19 @@ describe("the compaction of an etcd cluster over several updates", () => {
     });
   }
 
-  for (const { commit } of [RELEASES[0], RELEASES.at(-1)].filter((each) => each !== undefined)) {
-    it(`is off by default for the stored cluster of ${commit}, and an hour for another token`, () => {
+  for (const [commit, stored] of [
+    ["81c5658", "off"],
+    ["883979ca", "off"],
+    ["cbf80df7", "1h"],
+  ] as const) {
+    it(`is ${stored} by default for the stored cluster of ${commit}, and an hour for another token`, () => {
       const state = decryptedResources(commit).map(inPlain);
       const { token } = EtcdMemberRecord.readAll(state)[0] ?? assert.fail("no member");
-      assert.equal(recordedDefault(state, token), "off");
+      assert.equal(recordedDefault(state, token), stored);
       assert.equal(recordedDefault(state, "etcd-cluster-0123456789ab"), "1h");
       if (EtcdRosterRecord.readAll(state).length === 0) return;
       const withoutMembers = state.filter((step) => !EtcdMemberRecord.read(step));
-      assert.equal(recordedDefault(withoutMembers, token), "off");
+      assert.equal(recordedDefault(withoutMembers, token), stored);
     });
   }
 });
