@@ -33,6 +33,8 @@ export interface HostImages {
 
 export interface LabDependencies extends HostImages {
   readonly identity: Identity;
+  /** Returns the name on the hosts of a multi-host lab's object that the tutorial calls `base`. */
+  readonly nameOnHosts: (base: string) => string;
   readonly hostsOfSingleHostLabs: readonly string[];
   /**
    * The resources that reserve subnets and host ports. Every resource that uses a subnet or a host

@@ -2,6 +2,7 @@ import { EngineIdentity } from "../../components/forLabs.ts";
 import { ServiceImage } from "../../components/index.ts";
 import { hasEtcdTls } from "../settings/etcdCluster.ts";
 import { usesLocalEngine } from "../settings/hostNeeds.ts";
+import { nameOnHosts } from "../settings/names.ts";
 import { hostsOfSingleHostLabs } from "../settings/placement.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { HostName, TopologyPart } from "../topology/parts.ts";
@@ -74,6 +75,7 @@ export function createSharedResources(config: Config): SharedResources {
   const image = (service: ServiceName) => imageResource(service).imageId;
   const dependencies = {
     identity,
+    nameOnHosts: (base: string) => nameOnHosts(config, base),
     hostsOfSingleHostLabs: hostsOfSingleHostLabs(config),
     reservation,
     image,

@@ -13,6 +13,7 @@ import type { HostSettings } from "../values/fields.ts";
 import { etcdClientsProblems } from "./etcdCluster.ts";
 import { twoCountersProblems, withOneHitCounter } from "./hitCounters.ts";
 import { type OwnHost, ownHost } from "./hosts.ts";
+import { derivesNewNames } from "./names.ts";
 import { hostsOf, placementProblems } from "./placement.ts";
 import { nodeNames, practiceNodes } from "./practiceNodes.ts";
 import { reservationProblems } from "./reservations.ts";
@@ -75,6 +76,7 @@ export function parseConfig(
     copiesImages,
     engine,
     hosts,
+    derivesNames: derivesNewNames(identity, result.data.hosts.length),
     nodes,
   };
 

@@ -5,13 +5,14 @@ import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts"
 import { HostRecord } from "./hostRecord.ts";
 import type { OwnHost } from "./hosts.ts";
 import { lastOutputs } from "./lastOutputs.ts";
+import { withRecordedNames } from "./names.ts";
 import { usesHosts } from "./placement.ts";
 import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
 /**
- * Applies the host order, numbers and identities that the previous update recorded. Throws if the
- * settings would lose data, by replacing a practice node or by removing a swarm's first host.
+ * Applies the host order, numbers, identities and names that the previous update recorded. Throws if
+ * the settings would lose data, by replacing a practice node or by removing a swarm's first host.
  */
 export function withKnownHosts(config: Config, state: readonly StoredResource[]): Config {
   if (!usesHosts(config)) return config;
@@ -21,7 +22,8 @@ export function withKnownHosts(config: Config, state: readonly StoredResource[])
       ? nodesProblem(config.nodes, record)
       : firstHostProblem(config, record);
   if (problem !== undefined) throw new RunError(problem);
-  return withGoneLast({ ...config, hosts: inRecordedOrder(knownHosts(config, record), record) });
+  const hosts = inRecordedOrder(knownHosts(config, record), record);
+  return withGoneLast({ ...withRecordedNames(config, state, record), hosts });
 }
 
 /**

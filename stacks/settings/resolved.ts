@@ -38,6 +38,8 @@ export interface Config {
   readonly engine: string;
   /** The user's hosts. If the list is empty, labs that need hosts run on practice nodes. */
   readonly hosts: readonly OwnHost[];
+  /** True if the names of the multi-host labs' objects contain the stack's name (names.ts). */
+  readonly derivesNames: boolean;
   /** The practice nodes' settings, which apply only if the environment uses practice nodes. */
   readonly nodes: PracticeNodes;
   /** The plan of the lab `app`. Undefined until `fitToState` has read the Compose project. */
