@@ -64,7 +64,10 @@ up() {
 holds() {
   local unit_state
   has_engine || lost "it is missing"
-  is_our_engine || return 0
+  if ! is_our_engine; then
+    probe_shared_engine
+    return
+  fi
   is_installation_complete || drifted "its installation is incomplete"
   unit_state=$(print_engine_unit_state) || exit
   case $unit_state in inactive | failed) drifted "it does not run" ;; esac

@@ -1,6 +1,8 @@
+# shellcheck source-path=components/host/docker
 # Lets several stacks share an engine that one stack has installed, so that the last stack
 # removes the engine. The file $STATE/users lists the other stacks, as project/stack. engine.sh
 # includes this file, and describes the variables.
+. ../library/userList.sh
 
 # A login without root may use the engine, but cannot remove the engine.
 can_share_engine() { [ -s "${STATE:?}/owner" ] && [ -w "$STATE" ]; }
@@ -8,24 +10,23 @@ can_share_engine() { [ -s "${STATE:?}/owner" ] && [ -w "$STATE" ]; }
 # Lists this stack under its present name.
 join_users() {
   if [ "${VERB-}" = update ]; then drop_user "${FORMER_OWNER-}"; fi
-  drop_user "${OWNER:?}"
-  echo "$OWNER" >>"$STATE/users"
+  add_user "${OWNER:?}"
 }
 
-# drop_user MARK
-drop_user() {
+# After a host has lost its disk, the first stack to be repaired installs a new engine. That stack
+# would not pass the engine on to a stack that is missing from the new list.
+probe_shared_engine() {
   local users
-  [ -n "$1" ] || return 0
-  users=$(print_file_if_present "$STATE/users") || exit
-  has_line "$users" "$1" || return 0
-  select_lines "$users" -Fvx -e "$1" -e '' >"$STATE/users.new"
-  mv "$STATE/users.new" "$STATE/users"
+  can_share_engine || return 0
+  if has_our_mark; then return 0; fi
+  users=$(list_users) || exit
+  has_line "$users" "${OWNER:?}" || drifted "another stack has installed the engine anew"
 }
 
 # Prints the stack that gets the engine after this stack, if there is one.
 print_heir() {
   local users others
-  users=$(print_file_if_present "$STATE/users") || return
+  users=$(list_users) || return
   others=$(select_lines "$users" -Fvx -e "${OWNER:?}") || return
   echo "${others%%"${NEWLINE:?}"*}"
 }

@@ -179,6 +179,16 @@ describe("a Docker engine that several stacks declare", () => {
       assert.deepEqual(removers(...steps), steps.slice(-1));
     });
   }
+
+  it("has drifted for a stack that the list lacks, as after the host has lost its disk", () => {
+    const { run, state, begin } = host({ dockerd: "", docker: "" });
+    begin("package");
+    writeFileSync(join(state, "owner"), "dev\n");
+    const probe = () => run("drifted() { exit 9; }; OWNER=prod; holds").status;
+    assert.equal(probe(), 9);
+    assert.equal(run("OWNER=prod VERB=update; up").status, 0);
+    assert.equal(probe(), 0);
+  });
 });
 
 describe("a Docker engine that this stack has installed", () => {
