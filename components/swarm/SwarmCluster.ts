@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Variables } from "../host/access/lastRun.ts";
+import { lastRunOf, type Variables } from "../host/access/lastRun.ts";
 import { refuseDeadSwarmLeavers } from "../host/access/leavers.ts";
 import { peerVariables } from "../host/docker/peers.ts";
 import { installationOn } from "../host/engine/installations.ts";
@@ -16,13 +16,14 @@ import { refusal, valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { valuesAfter } from "../internal/shell/facts.ts";
 import { readScript, withoutComments } from "../internal/shell/scriptText.ts";
 import { recordedState } from "../internal/state/fromSdk.ts";
-import { OwnerRecord } from "../internal/state/records/script.ts";
+import { formerOwnerOf } from "../internal/state/records/script.ts";
 import {
   NodeNetworksRecord,
   recordedNodesIn,
   SwarmNodeRecord,
   SwarmRoleRecord,
   SwarmRolesRecord,
+  SwarmStackRecord,
 } from "../internal/state/records/swarm.ts";
 import { wholeNumberProblem } from "../internal/util/numbers.ts";
 import { PORTS } from "../internal/util/ports.ts";
@@ -89,7 +90,8 @@ export interface SwarmClusterArgs {
    */
   readonly peers?: pulumi.Input<pulumi.Input<string>[]>;
   /**
-   * The owner mark to store on each host, as `project/stack`.
+   * The owner mark to store on each host, as `project/stack`. A stack with another `owner` is
+   * refused.
    * @default - no mark
    */
   readonly owner?: pulumi.Input<string>;
@@ -130,9 +132,9 @@ export const REATTACH = withoutComments(
  * that move the node.
  *
  * Several stacks may declare the same swarm, with the same nodes and no `owner`. Deleting the
- * component makes each engine leave the swarm, unless the engine still has a container on a network
- * of the swarm, or such a network of another stack. Managers also stay for anybody else's
- * services and networks.
+ * component makes each engine leave the swarm, unless another stack declares the node, or the engine
+ * still has a container on a network of the swarm, or such a network of another stack. Managers also
+ * stay for anybody else's services and networks.
  *
  * @example
  * ```ts
@@ -245,9 +247,13 @@ export class SwarmCluster extends pulumi.ComponentResource {
     };
     const guards = new Map((isGuarded ? nodes : []).map((member) => [member, guardOf(member)]));
     const afterGuards = declareGuardsDone(this, name, guards);
-    const sharedVariables = {
-      ...OwnerRecord.write({ owner: args.owner ?? "" }),
-      PEERS: addresses.apply((known) => peerVariables(known).PEERS),
+    const owner = pulumi.output(args.owner ?? "");
+    const stack = stackOwner();
+    const PEERS = addresses.apply((known) => peerVariables(known).PEERS);
+    const sharedVariablesOf = ({ nodeName, host }: SwarmNode) => {
+      const last = lastRunOf(`${name}-${nodeName}`, host, this).then(SwarmStackRecord.read);
+      const formerOwner = owner.apply(async (known) => formerOwnerOf(known || stack, await last));
+      return { ...SwarmStackRecord.write({ owner, stack, formerOwner }), PEERS };
     };
     const rejoined = accepted.then(async () => {
       const step = await declareRejoin({
@@ -256,7 +262,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
         nodes,
         first,
         readyTimeoutSec,
-        variables: sharedVariables,
+        variables: sharedVariablesOf(first),
         clusterOptions: opts,
         stepOptions: childOptions(opts, { parent: this, dependsOn: afterGuards(first) }),
       });
@@ -268,11 +274,7 @@ export class SwarmCluster extends pulumi.ComponentResource {
         {
           host: member.host,
           script: new URL("cluster/node.sh", import.meta.url),
-          variables: {
-            ...sharedVariables,
-            STACK: stackOwner(),
-            ...variables,
-          },
+          variables: { ...sharedVariablesOf(member), ...variables },
           helpers: { REATTACH },
           identity,
           livesOn: [],

@@ -11,6 +11,7 @@
 . ./info.sh
 . ./excluded.sh
 . ./manager.sh
+. ./stacks.sh
 . ./stuckGossip.sh
 
 SUBJECT="Swarm mode of this host's Docker engine"
@@ -105,11 +106,13 @@ check_address() {
   done
 }
 
-# Writes the owner mark, and records which networks the engine had before it entered a swarm.
+# Prepares an engine that is in no swarm. Records which networks the engine has, and this stack as
+# the node's only stack: the stacks of an earlier membership may no longer exist.
 mark_node_as_ours() {
   mkdir -p "$STATE"
   record_existing_networks
-  echo "${OWNER-}" >"$STATE/owner"
+  drop_all_stacks
+  add_own_stack
 }
 
 # Joins the swarm through the Docker API, with the token in the request body. `docker swarm join`

@@ -6,14 +6,15 @@
 # Verbs, in addition to the verbs of verbs.sh:
 #   look NAME...  runs the read-only checks `engine` and `address` (see look.sh). Needs ADDRESS and
 #                 DATA_ADDRESS.
-#   owned         prints the owner mark of this host's swarm node (see owned.sh). Needs no
-#                 variables.
+#   owned         prints this host's swarm node once for each stack that declares the node (see
+#                 owned.sh). Needs no variables.
 #
 # Variables of every node:
 #   ADDRESS       the address that the node advertises to the other nodes
 #   DATA_ADDRESS  the address to which the other nodes send VXLAN packets
 #   OWNER         the owner mark, as project/stack; may be empty
-#   STACK         the project/stack of the program (see users.sh); by default OWNER
+#   STACK         the project/stack of the program (see stacks.sh); by default OWNER
+#   FORMER_OWNER  the stack's name in stacks.sh before its last change; may be empty
 #   REATTACH      the text of reattach.sh (see reattachUnit.sh)
 #   PEERS         the addresses of other hosts that must stay reachable (see subnets.sh)
 #
@@ -45,8 +46,11 @@ check() {
 }
 
 up() {
-  if [ "$swarm_state" != inactive ]; then existed; fi
-  mark_node_as_ours
+  if [ "$swarm_state" = inactive ]; then
+    with_stacks_lock mark_node_as_ours
+  else
+    existed
+  fi
   if [ -s "$STATE/kept" ]; then : >"$STATE/kept"; fi
   leave_if_removed
   await_swarm
@@ -64,6 +68,8 @@ up() {
     echo "$CLUSTER" >"$STATE/cluster"
   fi
   print_node_line
+  # This step comes last, because Pulumi runs no down for a stack that has failed to share the node.
+  with_stacks_lock add_own_stack
 }
 
 holds() {
@@ -78,15 +84,33 @@ holds() {
 }
 
 down() {
-  local other_users
   as_root
   read_swarm_state || refuse "it does not answer, so it cannot leave its swarm; start it first"
   [ -d "$STATE" ] || return 0
-  is_our_node || return 0
+  with_stacks_lock give_node_up
+}
+
+owned() {
+  local stacks stack
+  stacks=$(list_stacks) || exit
+  while IFS= read -r stack; do
+    print_owned_object "swarm node" docker.service "$stack"
+  done <<EOT
+$stacks
+EOT
+}
+
+give_node_up() {
+  local other_users
+  [ -d "$STATE" ] || return 0 # Another stack may have held the lock.
+  if ! is_our_node; then
+    drop_own_stack
+    return
+  fi
   # A locked manager cannot list the services and networks that others still need.
   if [ "$swarm_state" = locked ]; then refuse_locked; fi
   if [ "$swarm_state" != inactive ]; then
-    other_users=$(list_other_users) || exit # The containers, services and networks of others.
+    other_users=$(list_other_users) || exit # Other stacks, containers, services and networks.
     if [ -n "$other_users" ]; then
       keep_node_for "$other_users"
       return
@@ -97,13 +121,6 @@ down() {
   remove_gwbridge
   dockernet_remove_cluster_receipts
   rm -rf "$STATE"
-}
-
-owned() {
-  local owner
-  [ -d "$STATE" ] || return 0
-  owner=$(print_folder_owner "$STATE") || exit
-  print_owned_object "swarm node" docker.service "$owner"
 }
 
 is_first_manager() { [ -z "${JOIN-}" ]; }
@@ -215,10 +232,21 @@ probe_first_manager() {
   local token
   [ -n "$managed_cluster_id" ] ||
     refuse "it is no longer a manager, or has no quorum; a manager can promote it (docker node promote)"
-  has_up_printed "cluster $managed_cluster_id" || refuse "it is in another swarm"
+  has_up_printed "cluster $managed_cluster_id" || probe_other_swarm
   has_up_printed "node $own_node_id" || drifted "it has joined its swarm again, as another node"
   token=$(run_docker swarm join-token --quiet worker) || exit
   has_up_printed "token $token" || drifted "the join token was rotated"
+}
+
+# After the loss of a shared swarm, the first stack to be repaired creates a new swarm. The other
+# stacks follow, because their up finds that swarm and creates none.
+probe_other_swarm() {
+  local stacks other_stacks
+  stacks=$(list_stacks) || exit
+  other_stacks=$(list_other_stacks) || exit
+  [ -n "$other_stacks" ] || refuse "it is in another swarm"
+  [ "$other_stacks" = "$stacks" ] || refuse "it is in another swarm"
+  lost "the stack ${other_stacks%%"$NEWLINE"*} has created a new swarm"
 }
 
 probe_joined_node() {

@@ -6,7 +6,7 @@
 # Variables:
 #   JOIN    the address of the other manager
 #   TOKEN   the join token for managers
-#   ADDRESS, DATA_ADDRESS, OWNER, PEERS  as in node.sh
+#   ADDRESS, DATA_ADDRESS, OWNER, STACK, PEERS  as in node.sh
 . ./membership.sh
 
 check() {
@@ -28,7 +28,7 @@ rejoin_swarm() {
   as_root
   read_swarm_state || refuse "the engine does not answer; start the engine first"
   [ "$swarm_state" = inactive ] || return 0
-  mark_node_as_ours
+  with_stacks_lock mark_node_as_ours
   create_gwbridge_clear_of_peers # Keeps Docker's bridge for the swarm from hiding the PEERS.
   restart_if_gossip_is_stuck "$swarm_state"
   # A failed join prints its error, and exits only the subshell.

@@ -5,7 +5,12 @@
 # Pulumi has already deleted the stack's own containers.
 list_other_users() {
   local own_stack="${STACK:-${OWNER-}}"
-  local answer cluster_id
+  local other_stacks answer cluster_id
+  other_stacks=$(list_other_stacks) || return
+  if [ -n "$other_stacks" ]; then
+    echo "$other_stacks" | sed 's/^/the stack /'
+    return
+  fi
   list_attached_containers || return
   if answer=$(try_engine service ls --format '{{.Name}}'); then
     list_other_services "$own_stack" "$answer" || return
@@ -56,12 +61,12 @@ list_other_networks() {
     NF && $1 != "ingress" && $2 != own_stack { print "the network " $1 }'
 }
 
-# keep_node_for USERS: gives the node up, so that the next stack that declares the node takes the
-# node over.
+# keep_node_for USERS: gives the node up, and leaves the node to the other stacks, or to the next
+# stack that declares the node.
 keep_node_for() {
   local first_user="${1%%"$NEWLINE"*}"
-  : >"${STATE:?}/owner"
-  echo "${STACK-}" >"$STATE/kept" # The port guard reads who has given the node up.
+  drop_own_stack
+  echo "${STACK-}" >"${STATE:?}/kept" # The port guard reads who has given the node up.
   echo "${SUBJECT:?}: in use by $first_user, so this host stays in its swarm; docker swarm leave --force ends that" >&2
 }
 

@@ -166,7 +166,7 @@ function engineScripts(config: Config, { name, address, labs, access }: PlannedH
   const OWNER = ownerOf(config.identity);
   if (!source) return [HOST_FACTS, SETTINGS_FACTS];
   const limit = limitOf(access);
-  const swarm = { ADDRESS: address, DATA_ADDRESS: address, OWNER, ...limit };
+  const swarm = { ADDRESS: address, DATA_ADDRESS: address, ...limit };
   const scripts = [
     HOST_FACTS,
     SETTINGS_FACTS,

@@ -53,7 +53,7 @@ export const ORPHAN_KINDS = kinds({
     script: component("swarm/cluster/node.sh"),
     isNamed: isEngine,
     madeBy: () => ["SwarmCluster"],
-    mark: OWNERS_LINE,
+    mark: "its list of stacks",
   },
   "virtual machine": {
     script: component("practice/vm/vm.sh"),

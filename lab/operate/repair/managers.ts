@@ -242,7 +242,7 @@ async function rejoin(environment: string, first: string): Promise<void> {
   await onNode(outputs, first, "rejoin_swarm", {
     TOKEN,
     JOIN: lanAddress(outputs, manager),
-    OWNER: environmentOwnerMark(environment),
+    STACK: environmentOwnerMark(environment),
   });
 }
 

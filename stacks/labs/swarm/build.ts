@@ -3,7 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { REDIS, WEB } from "../../../components/container/index.ts";
 import { labelList } from "../../../components/forLabs.ts";
 import { SwarmCluster, SwarmNetwork, SwarmService } from "../../../components/index.ts";
-import { GWBRIDGE, ownerOf } from "../../../components/internal/index.ts";
+import { GWBRIDGE } from "../../../components/internal/index.ts";
 import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import {
@@ -89,11 +89,14 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
   };
 }
 
-/** Creates a swarm of all hosts. The first hosts in the list become the managers. */
+/**
+ * Creates a swarm of all hosts. The first hosts in the list become the managers. The swarm has no
+ * `owner`, because all environments on these hosts share the swarm, and so its nodes' labels too.
+ */
 const createSwarm = (
   lab: Lab,
   { managers, pool }: Settings,
-  { identity, guardPorts }: SharedResources,
+  { guardPorts }: SharedResources,
   hosts: readonly SuppliedHost[],
 ): SwarmCluster =>
   new SwarmCluster(
@@ -109,7 +112,6 @@ const createSwarm = (
       pools: [pool],
       poolPrefix: POOL_PREFIX,
       guardPorts,
-      owner: ownerOf(identity),
     },
     { parent: lab },
   );

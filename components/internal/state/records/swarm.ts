@@ -36,6 +36,13 @@ export const SwarmNodeRecord = defineRecord({
 });
 export type SwarmNodeRecord = ValuesOf<typeof SwarmNodeRecord>;
 
+/** Once read, `owner` is the name under which the stack is on a node's list (stacks.sh). */
+export const SwarmStackRecord = defineRecord({
+  component,
+  fields: { owner: OWNER, stack: added(text("STACK"), ""), formerOwner: FORMER_OWNER },
+  convert: ({ owner, stack, formerOwner }) => ({ owner: owner || stack, formerOwner }),
+});
+
 /** The networks that a swarm or an overlay has avoided at its creation (nodeNetworks.sh). */
 export const NodeNetworksRecord = defineRecord({
   fields: { nodeNetworks: list("NODE_NETWORKS", " ") },
