@@ -7,6 +7,7 @@
 # The script changes nothing on the host and requires no variables.
 
 . ../../components/overlay/engine/strays.sh
+. ../../components/host/library/engineObjects.sh
 . ../../components/host/library/gossip.sh
 
 settings() {
@@ -27,11 +28,14 @@ settings() {
     fi
   fi
   command -v docker >/dev/null || return 0
-  ids=$(timeout "$((8 * ${SLOWNESS:-1}))" docker network ls --quiet --filter driver=bridge 2>/dev/null) || return 0
-  # shellcheck disable=SC2086 # ids are words of hexadecimal digits
-  if [ -z "$ids" ]; then
-    echo "networks []"
-  elif networks=$(timeout "$((8 * ${SLOWNESS:-1}))" docker network inspect $ids 2>/dev/null); then
-    echo "networks $(printf %s "$networks" | tr -d '\n')"
-  fi
+  print_bridge_networks
+}
+
+# Prints nothing if the engine does not answer.
+print_bridge_networks() {
+  local LOOK_SEC="$((8 * ${SLOWNESS:-1}))"
+  local ids networks
+  ids=$(try_engine network ls --quiet --filter driver=bridge) || return 0
+  networks=$(try_on_objects network "$ids" network inspect --format '{{json .}}') || return 0
+  echo "networks [$(echo "$networks" | paste -sd , -)]"
 }

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { failureTolerance } from "../../components/etcd/index.ts";
-import { errorTail, inspectObjects } from "../../components/internal/index.ts";
+import { errorTail, inspectObjects, unlessGone } from "../../components/internal/index.ts";
 import { ProbeError } from "./probeError.ts";
 import { readJson } from "./readJson.ts";
 import type { HostSession, HostSessions } from "./session.ts";
@@ -46,10 +46,10 @@ const Node = z.object({
  * not a swarm manager or if the managers have no quorum.
  */
 export async function swarmNodes(session: HostSession): Promise<SwarmNode[]> {
-  const command = "docker node inspect $(docker node ls --quiet)";
-  const { ok, text } = await session.outcome(["sh", "-c", command]);
-  if (!ok) throw managerError(text);
-  return readJson(z.array(Node), text, "docker node inspect").map(
+  const listed = await session.run(["docker", "node", "ls", "--quiet"]).catch(failAsManager);
+  const ids = listed.match(/\w+/g) ?? [];
+  const described = await inspectObjects(session.run, "node", ids).catch(failAsManager);
+  return readJson(z.array(Node), described, "docker node inspect").map(
     ({ ID, Spec, Description, Status, ManagerStatus }) => ({
       id: ID,
       name: Spec.Labels?.["dockernet.host"] ?? Description.Hostname,
@@ -211,9 +211,7 @@ async function serviceOf(
   session: HostSession,
   name: string,
 ): Promise<z.infer<typeof Service> | undefined> {
-  const described = await inspectObjects(session.run, "service", [name]).catch((error) => {
-    throw managerError(errorTail(error, 1));
-  });
+  const described = await inspectObjects(session.run, "service", [name]).catch(failAsManager);
   return readJson(z.array(Service), described, "docker service inspect")[0];
 }
 
@@ -226,11 +224,9 @@ export async function swarmTasks(
   service: string,
 ): Promise<SwarmTask[] | undefined> {
   if (!(await serviceOf(session, service))) return undefined;
-  const listed = await session
-    .run(["docker", "service", "ps", "--quiet", "--no-trunc", service])
-    .catch((error) => {
-      throw managerError(errorTail(error, 1));
-    });
+  const listing = session.run(["docker", "service", "ps", "--quiet", "--no-trunc", service]);
+  const listed = await unlessGone("service", listing).catch(failAsManager);
+  if (listed === undefined) return undefined;
   // Managers can delete the old tasks of a failing service at any moment, so use an inspection that
   // tolerates listed tasks that no longer exist.
   const printed = await inspectAsJson(
@@ -289,15 +285,13 @@ export async function swarmReplicas(
   return (await serviceOf(session, service))?.Spec.Mode.Replicated?.Replicas;
 }
 
-/**
- * Converts the error output of a failed swarm manager command into a ProbeError that names the
- * cause.
- */
-function managerError(text: string): ProbeError {
-  if (/not a swarm manager/i.test(text)) return new ProbeError("the engine is not a swarm manager");
+/** Throws the failure of a swarm manager's command as a ProbeError that names the cause. */
+function failAsManager(error: unknown): never {
+  const text = errorTail(error);
+  if (/not a swarm manager/i.test(text)) throw new ProbeError("the engine is not a swarm manager");
   if (/does not have a leader|deadline exceeded/i.test(text))
-    return new QuorumError("the managers of the swarm have no quorum");
-  return new ProbeError(`the manager does not answer: ${text.split("\n").at(-1)}`);
+    throw new QuorumError("the managers of the swarm have no quorum");
+  throw new ProbeError(`the manager does not answer: ${errorTail(error, 1)}`);
 }
 
 /**

@@ -3,6 +3,7 @@
 #
 # Variable:
 #   NODE  the node's id
+. ../../components/host/library/engineObjects.sh
 . ../../components/swarm/cluster/await.sh
 
 remove_node() {
@@ -10,15 +11,16 @@ remove_node() {
   listed_id=$(docker node ls --quiet --filter "id=${NODE:?}") || exit
   [ -n "$listed_id" ] || return 0
   if ! has_no_vote; then
-    docker node demote "$NODE"
+    run_on_objects node "$NODE" node demote
     await 30 has_no_vote || :
   fi
-  docker node rm --force "$NODE"
+  run_on_objects node "$NODE" node rm --force
 }
 
 # False also if the managers do not answer.
 has_no_vote() {
+  local format='{{with .ManagerStatus}}votes{{end}}'
   local vote
-  vote=$(docker node inspect --format '{{with .ManagerStatus}}votes{{end}}' "$NODE") || return 1
+  vote=$(try_on_object node "$NODE" node inspect --format "$format") || return 1
   [ -z "$vote" ]
 }

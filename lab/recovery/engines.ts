@@ -12,6 +12,7 @@ import {
   type ScriptShell,
   type Settings,
   type StoredResource,
+  unlessGone,
 } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import { logIn, parseDestination } from "../hosts/ownSsh.ts";
@@ -103,7 +104,7 @@ export function removalSteps(
       id: "unrecorded",
       what: `the state lacks the network ${Name} on ${name}`,
       fix: `removes ${Name}`,
-      repair: () => run(["docker", "network", "rm", Id]),
+      repair: () => unlessGone("network", run(["docker", "network", "rm", Id])),
     }),
   );
   return [...ofContainers, ...ofNetworks];

@@ -127,15 +127,12 @@ EOT
 list_node_addresses() {
   local node_ids
   node_ids=$(try_engine node ls --quiet) || return
-  # shellcheck disable=SC2086 # one word an id
-  try_engine node inspect --format '{{.Status.Addr}}' $node_ids
+  try_on_objects node "$node_ids" node inspect --format '{{.Status.Addr}}'
 }
 
 # Prints the addresses of the nodes that share a network of the swarm with this node.
 list_network_peers() {
   local network_ids
   network_ids=$(try_engine network ls --quiet --filter scope=swarm) || return
-  [ -n "$network_ids" ] || return 0
-  # shellcheck disable=SC2086 # one word an id
-  try_engine network inspect --format '{{range .Peers}}{{.IP}} {{end}}' $network_ids
+  try_on_objects network "$network_ids" network inspect --format '{{range .Peers}}{{.IP}} {{end}}'
 }

@@ -91,6 +91,7 @@ remove_build_stages() {
   stage_ids=$(sed -n 's/^ ---> //p' "$1") || exit
   dangling_ids=$(ask_engine image ls --quiet --filter dangling=true) || exit
   for image_id in $dangling_ids; do
-    if has_line "$stage_ids" "$image_id"; then ask_engine image rm "$image_id" >/dev/null; fi
+    has_line "$stage_ids" "$image_id" || continue
+    run_on_objects image "$image_id" image rm >/dev/null
   done
 }

@@ -62,10 +62,9 @@ remove_names_except() {
   names=$(ask_engine image ls --format '{{.Repository}}:{{.Tag}}' "${NAME%:*}") || exit
   for name in $names; do
     if has_word "$*" "$name"; then continue; fi
-    if error=$(try_engine image rm "$name"); then continue; fi
+    if error=$(try_on_object image "$name" image rm); then continue; fi
     case $error in
     *conflict*) names_in_use="${names_in_use:+$names_in_use }$name" ;;
-    *"No such image"*) ;;
     *) refuse_unanswered "$error" ;;
     esac
   done

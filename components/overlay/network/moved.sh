@@ -5,6 +5,7 @@
 #   NAME       name of the overlay network
 #   STORE      URL of the engine's cluster store
 #   ADDRESSES  the addresses of all live engines; if empty, nothing is repaired
+. ../../host/library/engineObjects.sh
 . ../../host/library/text.sh
 . ../engine/endpoints.sh
 . ./settled.sh
@@ -45,14 +46,18 @@ is_forwarding_to_former_address() {
 restart_engine_and_containers() {
   local containers="$1" exit_code=0
   echo "restarting Docker and its containers on $NAME, because another host's address has changed" >&2
-  # shellcheck disable=SC2086 # one word a container
-  timeout 120 docker stop $containers >/dev/null
+  change_containers stop "$containers"
   # Start the stopped containers again even if the engine's restart fails, because the next run
   # would not know which containers this run stopped.
   restart_engine_and_await_gossip || exit_code=$?
-  # shellcheck disable=SC2086 # one word a container
-  timeout 120 docker start $containers >/dev/null
+  change_containers start "$containers"
   return "$exit_code"
+}
+
+# change_containers stop|start|restart IDS: a container of `docker run --rm` goes when it stops.
+change_containers() {
+  local LOOK_SEC=120
+  run_on_objects container "$2" "$1" >/dev/null
 }
 
 # restart_containers_without_endpoint IDS: if this host's own address has changed, another engine
@@ -65,7 +70,7 @@ restart_containers_without_endpoint() {
   for container in $1; do
     endpoint_id=$(timeout 20 docker inspect --format "$format" "$container") || continue
     if ! contains "$endpoint_keys" "/$endpoint_id"; then
-      timeout 120 docker restart "$container" >/dev/null
+      change_containers restart "$container"
     fi
   done
 }

@@ -8,6 +8,7 @@
 #   ADDRESS, DATA_ADDRESS  as in node.sh
 . ./membership.sh
 . ./dockerService.sh
+. ../../host/library/engineObjects.sh
 . ../../container/watch/repair.sh
 
 become_only_manager() {
@@ -103,12 +104,20 @@ restart_attached_containers() {
     refuse "$progress, but cannot list its containers. On that host, restart the containers on the swarm's networks"
   for container in $containers; do
     # attach runs `docker restart`, and tries again if the container misses its network.
-    attach restart "$container" || failed_containers="$failed_containers $container"
+    if attach restart "$container"; then continue; fi
+    is_container_gone "$container" || failed_containers="$failed_containers $container"
   done
   # On a busy host, Docker may finish leaving the old swarm only after it has started the new swarm.
   # The engine then attaches no container until it restarts.
   [ -z "$failed_containers" ] ||
     refuse "$progress, but containers did not restart. On that host, run: docker restart$failed_containers${NEWLINE}If that fails too, run systemctl restart docker.service first, which restarts all containers there"
+}
+
+# False also if the engine does not answer.
+is_container_gone() {
+  local answer
+  answer=$(try_on_object container "$1" container inspect --format exists) || return 1
+  [ -z "$answer" ]
 }
 
 # Prints each name once, even if the container is on several networks.

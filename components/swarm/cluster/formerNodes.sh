@@ -7,6 +7,7 @@
 . ./await.sh
 
 NAME_LABEL=dockernet.host
+ROLE_FORMAT='{{.Spec.Role}}{{with .ManagerStatus}} manages{{end}}'
 
 # A former manager must lose its vote before a new manager gets a vote. The former manager may lead
 # the swarm, and its port guard does not admit a new node. A lost manager also counts towards the
@@ -26,8 +27,8 @@ demote_former_managers() {
 
 # demote_node ID
 demote_node() {
-  update_node "$1" --role worker "$1"
-  await "${WITHIN:?}" is_worker "$1" ||
+  update_node "$1" "$1" --role worker
+  await "${WITHIN:?}" is_worker_or_gone "$1" ||
     refuse "a node that is to be removed is still a manager after $WITHIN s"
 }
 
@@ -42,9 +43,9 @@ list_former_nodes() {
   local declared_ids all_ids descriptions
   declared_ids=$(print_declared_ids) || return
   all_ids=$(ask_engine node ls --quiet) || return
-  # shellcheck disable=SC2086 # one word a node
-  descriptions=$(ask_engine node inspect --format "$format" $all_ids) || return
+  descriptions=$(inspect_objects node "$all_ids" "$format") || return
   echo "$descriptions" | awk -v declared_ids="$declared_ids" -v leavers="${LEAVERS-}" '
+    !NF { next }
     { id = $1; state = $2; host = $3; mark = $4 }
     index(declared_ids, id) { is_declared[host] = 1; next }
     mark == "named" || index(leavers, id) { print id; next }
@@ -59,8 +60,12 @@ print_declared_ids() { echo "${NODES:?}" | awk '{ printf "%s ", $1 }'; }
 print_reachability() { inspect_object node "$1" '{{with .ManagerStatus}}{{.Reachability}}{{end}}'; }
 
 # False also after a failed request, because the managers do not answer while they elect a leader.
-is_worker() {
-  is_node_described_as "$1" '{{.Spec.Role}}{{with .ManagerStatus}} manages{{end}}' worker
+is_worker() { is_node_described_as "$1" "$ROLE_FORMAT" worker; }
+
+is_worker_or_gone() {
+  local description
+  description=$(try_on_object node "$1" node inspect --format "$ROLE_FORMAT") || return 1
+  [ "${description:-worker}" = worker ]
 }
 
 # is_node_described_as ID FORMAT TEXT
@@ -72,12 +77,13 @@ is_node_described_as() {
 
 run_docker() { timeout 60 docker "$@" </dev/null; }
 
-# update_node NAME ARGUMENT...: runs `docker node update`. NAME is only for the error message.
+# update_node ID NAME OPTION...: runs `docker node update`, unless the node is gone. NAME is only for
+# the error message.
 update_node() {
-  local name="$1"
+  local id="$1" name="$2"
   local messages
-  shift
-  messages=$(run_docker node update "$@" 2>&1) ||
+  shift 2
+  messages=$(try_on_object node "$id" node update "$@") ||
     refuse "the node $name could not be changed: $(print_reason "$messages")"
 }
 

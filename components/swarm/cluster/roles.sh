@@ -81,7 +81,7 @@ apply_node_settings() {
   for label in $labels; do
     set -- "$@" --label-add "$label"
   done
-  update_node "$name" "$@" "$id"
+  update_node "$id" "$name" "$@"
 }
 
 # await_role ID NAME ROLE: waits until the role has taken effect.
@@ -103,13 +103,13 @@ remove_former_nodes() {
     [ -n "$state" ] || continue # The node is gone already.
     # Drain only a node that is ready, because a node that is down never gives up its tasks.
     if [ "$state" = ready ]; then drain_node "$id"; fi
-    run_docker node rm --force "$id" >/dev/null
+    run_on_objects node "$id" node rm --force >/dev/null
   done
 }
 
 # drain_node ID
 drain_node() {
-  update_node "$1" --availability drain "$1"
+  update_node "$1" "$1" --availability drain
   await "$WITHIN" has_no_tasks "$1" ||
     refuse "tasks of a node that is to be removed are still there after $WITHIN s"
 }
@@ -163,7 +163,7 @@ is_reachable() {
 
 has_no_tasks() {
   local tasks
-  tasks=$(run_docker node ps --filter desired-state=running --quiet "$1" 2>/dev/null) || return 1
+  tasks=$(try_on_object node "$1" node ps --filter desired-state=running --quiet) || return 1
   [ -z "$tasks" ]
 }
 

@@ -12,8 +12,8 @@ list_other_users() {
     return
   fi
   list_attached_containers || return
-  if answer=$(try_engine service ls --format '{{.Name}}'); then
-    list_other_services "$own_stack" "$answer" || return
+  if answer=$(list_own_services "$own_stack"); then
+    list_services_except "$answer" || return
     list_other_networks "$own_stack"
     return
   fi
@@ -28,22 +28,24 @@ list_attached_containers() {
   local format='{{.Name}}{{range .NetworkSettings.Networks}} {{.NetworkID}}{{end}} '
   local container_ids descriptions
   container_ids=$(ask_engine ps --all --quiet --filter is-task=false) || return
-  [ -n "$container_ids" ] || return 0
-  # shellcheck disable=SC2086 # one word a container
-  descriptions=$(ask_engine container inspect --format "$format" $container_ids) || return
+  descriptions=$(inspect_objects container "$container_ids" "$format") || return
   # A worker does not list the network of a stopped container, but the form of the network's id
   # shows that the network is a swarm's.
   echo "$descriptions" | sed -En 's|^/([^ ]*).* [a-z0-9]{25} .*|the container \1|p'
 }
 
-# list_other_services PROJECT/STACK NAMES: prints those of the services that are not the stack's.
-list_other_services() {
-  local own_stack="$1" all_services="$2"
-  local own_services service
-  [ -n "$all_services" ] || return 0
-  own_services=$(ask_engine service ls --format '{{.Name}}' \
-    --filter "label=dockernet.project=${own_stack%/*}" \
-    --filter "label=dockernet.stack=${own_stack#*/}") || return
+# list_own_services PROJECT/STACK: prints the error message and fails, as try_engine does.
+list_own_services() {
+  try_engine service ls --format '{{.Name}}' \
+    --filter "label=dockernet.project=${1%/*}" --filter "label=dockernet.stack=${1#*/}"
+}
+
+# list_services_except OWN_NAMES: this listing comes second, or a service of the stack that goes
+# between the two listings would count as somebody else's.
+list_services_except() {
+  local own_services="$1"
+  local all_services service
+  all_services=$(ask_engine service ls --format '{{.Name}}') || return
   for service in $all_services; do
     has_line "$own_services" "$service" || echo "the service $service"
   done

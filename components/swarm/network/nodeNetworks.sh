@@ -26,17 +26,14 @@ list_host_networks() {
 list_node_addresses() {
   local node_ids
   node_ids=$(ask_engine node ls --quiet) || exit
-  # shellcheck disable=SC2086 # one word a node
-  ask_engine node inspect --format '{{with .Status.Addr}}{{.}}/32{{end}}' $node_ids
+  inspect_objects node "$node_ids" '{{with .Status.Addr}}{{.}}/32{{end}}'
 }
 
 # Prints a line `NAME SUBNET` for each network of the swarm. Works only on a manager.
 list_overlay_subnets() {
-  local network_ids network_id
+  local network_ids
   network_ids=$(ask_engine network ls --quiet --no-trunc --filter scope=swarm) || exit
-  for network_id in $network_ids; do
-    inspect_object network "$network_id" '{{.Name}}{{range .IPAM.Config}} {{.Subnet}}{{end}}'
-  done
+  inspect_objects network "$network_ids" '{{.Name}}{{range .IPAM.Config}} {{.Subnet}}{{end}}'
 }
 
 # is_clear_of RANGES NETWORKS: succeeds if no range overlaps a network. Exits the script if awk

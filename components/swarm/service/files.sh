@@ -90,7 +90,7 @@ is_own_mark() {
 # remove_file KIND NAME: only warns after a failure, because another service may use the file.
 remove_file() {
   local error
-  error=$(run_docker "$1" rm "$2" 2>&1) ||
+  error=$(try_on_object "$1" "$2" "$1" rm) ||
     echo "the $1 $2 stays: $(echo "$error" | tail -n 1 | cut -c 1-300)" >&2
 }
 

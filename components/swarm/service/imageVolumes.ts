@@ -87,7 +87,8 @@ async function askNode(host: Host, image: string): Promise<Answer> {
   if (isGone(host)) return undefined;
   const script = `docker image inspect --format '{{json .Config}}' -- ${quote(image)}`;
   const printed = await askHost(host, script);
-  if (printed instanceof Error) return reportsAbsence(printed.message) ? undefined : printed;
+  if (printed instanceof Error)
+    return reportsAbsence("image", printed.message) ? undefined : printed;
   if (printed === undefined) return undefined;
   const config: Config | null = JSON.parse(printed);
   return Object.keys(config?.Volumes ?? {});

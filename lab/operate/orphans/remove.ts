@@ -3,11 +3,13 @@ import {
   assignments,
   COMPOSE_PROJECT,
   errorTail,
+  type ObjectKind,
   readScript,
+  unlessGone,
 } from "../../../components/internal/index.ts";
 import { removeContainer } from "../../recovery/removeContainer.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
-import { ORPHAN_KINDS, type SweptKind } from "./kinds.ts";
+import { ORPHAN_KINDS } from "./kinds.ts";
 import type { Leftover } from "./survey.ts";
 
 /**
@@ -51,25 +53,27 @@ export async function removeLeftovers(
 
 async function remove(leftover: Leftover): Promise<Removal> {
   try {
-    await run(leftover);
-    return { leftover, outcome: "removed", reason: "" };
+    const hasExisted = await run(leftover);
+    return { leftover, outcome: hasExisted ? "removed" : "gone", reason: "" };
   } catch (error) {
-    const outcome = (await isGone(leftover)) ? "gone" : "failed";
-    return { leftover, outcome, reason: outcome === "gone" ? "" : errorTail(error, 2) };
+    return { leftover, outcome: "failed", reason: errorTail(error, 2) };
   }
 }
 
 /**
  * Removes one orphan. A Docker object is removed with the docker command. Any other object is
  * removed by the verb `down` of its script, as in a destroy, and the script checks the owner mark
- * again.
+ * again. Returns false if the Docker object was gone already.
  */
-function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promise<unknown> {
+async function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promise<boolean> {
   // Keep the anonymous volumes of a Compose service, because they may hold the user's data.
   if (kind === "container")
     return removeContainer(on.run, id, { withAnonymousVolumes: !(COMPOSE_PROJECT in labels) });
   const marked = ORPHAN_KINDS[kind];
-  if (!marked) return on.run(["docker", kind, "rm", id], DOCKER_MS);
+  if (!marked) {
+    const removal = on.run(["docker", kind, "rm", id], DOCKER_MS);
+    return (await unlessGone(kind as ObjectKind, removal)) !== undefined;
+  }
   const variables = assignments({
     NAME: name,
     FILE: name,
@@ -78,23 +82,6 @@ function run({ kind, id, name, environment, on, labels = {} }: Leftover): Promis
   const bounded = ["timeout", "-k", String(KILL_SEC), String(SCRIPT_SEC)];
   const text = `${variables}\n${withVerbs(readScript(marked.script))}`;
   // The script of an etcd member is longer than the 128 KiB that Linux allows for an argument.
-  return on.run([...bounded, "sh", "-s", "--", "down"], (SCRIPT_SEC + 2 * KILL_SEC) * 1_000, text);
-}
-
-/** The docker command that lists the ids of all objects, for each kind of Docker object. */
-const LISTS: Partial<Record<SweptKind, string[]>> = {
-  container: ["docker", "ps", "--all", "--quiet", "--no-trunc"],
-  network: ["docker", "network", "ls", "--quiet", "--no-trunc"],
-  volume: ["docker", "volume", "ls", "--quiet"],
-};
-
-/**
- * True if the Docker engine confirms that an orphaned container, network or volume no longer
- * exists. Always false for other kinds of object, whose removal scripts already succeed if the
- * object is missing.
- */
-async function isGone({ kind, id, on }: Leftover): Promise<boolean> {
-  const list = LISTS[kind];
-  const listed = list && (await on.runOrUndefined(list));
-  return listed !== undefined && !listed.split("\n").includes(id);
+  await on.run([...bounded, "sh", "-s", "--", "down"], (SCRIPT_SEC + 2 * KILL_SEC) * 1_000, text);
+  return true;
 }

@@ -1,4 +1,4 @@
-import { errorTail } from "../../../components/internal/index.ts";
+import { errorTail, unlessGone } from "../../../components/internal/index.ts";
 import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSession } from "../../hosts/session.ts";
 
@@ -18,7 +18,8 @@ export async function freeNameForDuplicate(
   if (!holder) return;
   if (!(DUPLICATE_LABEL in holder.labels))
     throw new ProbeError(`${on} already has a container ${name}, so a duplicate cannot be tested`);
-  await session.run(["docker", "rm", "--force", "--volumes", holder.id]).catch((error) => {
+  const removal = session.run(["docker", "rm", "--force", "--volumes", holder.id]);
+  await unlessGone("container", removal).catch((error) => {
     throw new ProbeError(`an earlier check's duplicate stays on ${on}: ${errorTail(error, 1)}`);
   });
 }

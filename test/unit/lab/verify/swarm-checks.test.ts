@@ -59,9 +59,9 @@ describe("the checks of Swarm mode", () => {
     const text = typeof nodes === "string" ? nodes : JSON.stringify(nodes);
     return (): HostSession =>
       ({
-        outcome: async () => ({ ok: typeof nodes !== "string", text }),
         run: async ([, kind, verb]: readonly string[]) => {
           if (typeof nodes === "string") throw { stderr: text };
+          if (kind === "node") return verb === "ls" ? "n1 n2" : text;
           if (!tasks) throw { stdout: "[]", stderr: "Error: no such service: web" };
           if (kind === "inspect") return JSON.stringify(tasks);
           return verb === "inspect" ? '[{"Spec":{"Mode":{}}}]' : "t1 t2 t3";
@@ -261,16 +261,15 @@ describe("the checks of Swarm mode", () => {
         IPAM: { Config: [{ Subnet: "10.10.0.0/24" }] },
         ...found,
       };
-      const outcome = async () => ({
-        ok: found !== null,
-        text: found === null ? "This node is not a swarm manager." : "[]",
-      });
+      const listNodes = async () =>
+        found === null ? Promise.reject({ stderr: "This node is not a swarm manager." }) : "";
       const missing = {
         stdout: "[]",
         stderr: "Error response from daemon: network demo not found",
       };
-      const run = async () => (found ? JSON.stringify([network]) : Promise.reject(missing));
-      const there = { outcome, run } as unknown as HostSession;
+      const inspect = async () => (found ? JSON.stringify([network]) : Promise.reject(missing));
+      const run = ([, kind]: readonly string[]) => (kind === "node" ? listNodes() : inspect());
+      const there = { run } as unknown as HostSession;
       await ends(
         swarmNetwork.probe(networkCheck, () => there),
         expected,
@@ -324,8 +323,7 @@ describe("listing a swarm's nodes through any of its managers", () => {
     (text: string) =>
     (name: string | undefined): HostSession =>
       ({
-        outcome: async () =>
-          name === "b" ? { ok: false, text } : { ok: false, text: "ssh: No route to host" },
+        run: () => Promise.reject({ stderr: name === "b" ? text : "ssh: No route to host" }),
       }) as unknown as HostSession;
 
   it("throws a no-quorum error that names the managers that still respond", async () => {

@@ -37,8 +37,8 @@ describe("the diagnosis of a swarm", () => {
     tasks: readonly object[] = [],
   ): EnvironmentContext => {
     const session = {
-      outcome: async () => ({ ok: true, text: JSON.stringify(nodes) }),
       run: async ([, verb, action]: readonly string[]) => {
+        if (verb === "node") return action === "ls" ? "n1 n2" : JSON.stringify(nodes);
         if (verb !== "service") return JSON.stringify(verb === "info" ? self : tasks);
         return action === "inspect"
           ? JSON.stringify([{ Spec: { Mode: { Replicated: { Replicas: 2 } } } }])
