@@ -77,8 +77,8 @@ is_node_described_as() {
 
 run_docker() { timeout 60 docker "$@" </dev/null; }
 
-# update_node ID NAME OPTION...: runs `docker node update`, unless the node is gone. NAME is only for
-# the error message.
+# update_node ID NAME OPTION...: runs `docker node update`, unless the node is gone. NAME is only
+# for the error message.
 update_node() {
   local id="$1" name="$2"
   local messages

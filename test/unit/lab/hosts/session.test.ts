@@ -14,7 +14,6 @@ describe("docker inspect with several object names", () => {
 
   it("returns the existing objects if one is missing, even with ssh noise on stderr", async () => {
     assert.equal(await told("Error: No such container: test13\n"), "[1]");
-    assert.equal(await told("Error response from daemon: network demo not found\n"), "[1]");
     assert.equal(
       await told(
         "mux_client_request_session: session request failed\nError: No such container: test13\n",
@@ -27,6 +26,7 @@ describe("docker inspect with several object names", () => {
     for (const stderr of [
       "",
       "Cannot connect to the Docker daemon at unix:///var/run/docker.sock\n",
+      "Error response from daemon: network demo not found\n",
       "error during connect: lookup engine: no such host\n",
       "ssh: connect to host 192.0.2.1 port 22: Connection timed out\n",
     ])

@@ -47,6 +47,7 @@ describe("the recovery of a swarm", () => {
     docker: `case "$*" in ${cases}
       "network ls"*) echo front back ;;
       ps*) printf 'db\\nweb\\n' ;;
+      "container inspect"*) echo exists ;;
       restart*) echo "$2" >>restarted ;;
       esac`,
   });

@@ -116,7 +116,10 @@ describe("a swarm node that several stacks declare", () => {
   });
 
   it("forgets the former name of a stack that is renamed, or that drops its owner", () => {
-    for (const former of [{ STACK: A }, { STACK: B, OWNER: A }]) {
+    for (const former of [
+      { STACK: A, OWNER: "" },
+      { STACK: B, OWNER: A },
+    ]) {
       const node = manager();
       node.run("up", former);
       node.run("update", { STACK: B, FORMER_OWNER: A });
