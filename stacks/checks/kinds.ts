@@ -16,6 +16,12 @@ const kind = <K extends string, F extends z.ZodRawShape>(name: K, fields: F) =>
     ...fields,
   });
 
+/**
+ * The name of the etcd member on the host `on`.
+ * @default - the host's name
+ */
+const member = z.string().optional();
+
 const ContainerWithHost = z.strictObject({ container: z.string(), on: z.string() });
 
 /**
@@ -53,6 +59,7 @@ export const Check = z.discriminatedUnion("kind", [
   }),
   kind("certificates", {
     on: z.string(),
+    member,
     /**
      * The address at which other hosts reach this host's etcd member. The member's certificate must
      * be valid for this address.
@@ -189,8 +196,9 @@ export const Check = z.discriminatedUnion("kind", [
   }),
   kind("process", {
     on: z.string(),
+    member,
     program: z.string(),
-    /** Arguments that must be on the running program's command line, one argument per element. */
+    /** Arguments that must be on the member's command line, one argument per element. */
     expect: z.array(z.string()),
   }),
   kind("published", {
@@ -201,6 +209,7 @@ export const Check = z.discriminatedUnion("kind", [
   }),
   kind("quorum", {
     on: z.string(),
+    member,
     /**
      * The client URL of every etcd member, by member name. Seen from host `on`, the cluster must
      * list all these members, and a quorum of the members must respond.
@@ -252,6 +261,7 @@ export const Check = z.discriminatedUnion("kind", [
   }),
   kind("stored", {
     on: z.string(),
+    member,
     /**
      * The network to look up in etcd. The stored id must equal the id that the host's engine
      * reports.
@@ -288,6 +298,11 @@ export const Check = z.discriminatedUnion("kind", [
      * The hosts that must all run the same etcd version. That version must support etcd's v2 API.
      */
     hosts: z.array(z.string()),
+    /**
+     * The name of each host's etcd member, by host name.
+     * @default - the hosts' names
+     */
+    memberNames: z.record(z.string(), z.string()).optional(),
   }),
   kind("vxlan", { from: ContainerWithHost, to: ContainerWithHost, network: z.string() }),
 ]);

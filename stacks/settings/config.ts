@@ -10,7 +10,7 @@ import {
 } from "../../components/internal/index.ts";
 import { describedLab, LAB_NAMES, type LabSettings } from "../labs/index.ts";
 import type { HostSettings } from "../values/fields.ts";
-import { etcdClientsProblems } from "./etcdCluster.ts";
+import { etcdClientsProblems, etcdPortProblems } from "./etcdCluster.ts";
 import { twoCountersProblems, withOneHitCounter } from "./hitCounters.ts";
 import { type OwnHost, ownHost } from "./hosts.ts";
 import { derivesNewNames } from "./names.ts";
@@ -92,7 +92,7 @@ export function parseConfig(
   if (labs.includes("overlay") && labs.includes("swarm")) problems.push(OVERLAY_WITH_SWARM);
   if (labs.includes("overlay") && labs.includes("etcd")) problems.push(OVERLAY_WITH_ETCD);
   problems.push(...twoCountersProblems(config), ...reservationProblems(config));
-  problems.push(...etcdClientsProblems(config));
+  problems.push(...etcdClientsProblems(config), ...etcdPortProblems(config));
   if (problems.length > 0) throw settingsError(identity, problems);
   return config;
 }

@@ -87,24 +87,25 @@ export const practiceNodeParts = (
   hostPart(name, address, { container }),
 ];
 
-/**
- * Returns the topology parts for an etcd cluster. Each member is placed on the host that has the
- * same name as the member.
- */
-export const etcdClusterParts = (members: readonly MemberIdentity[]): TopologyPart[] => [
+/** A member of a lab's etcd cluster. `on` names the member's host. */
+export interface LabMember extends Required<MemberIdentity> {
+  readonly on: string;
+}
+
+export const etcdClusterParts = (members: readonly LabMember[]): TopologyPart[] => [
   ...members.map(memberPart),
   meshPart(
     "peer",
-    members.map((member) => ({ ...member, name: member.memberName })),
-    ({ name }) => name,
+    members.map((member) => ({ ...member, name: member.on })),
+    ({ memberName }) => memberName,
     (_, to) => ({ url: peerUrl(to) }),
   ),
 ];
 
-function memberPart(member: MemberIdentity): TopologyPart {
-  const { memberName: name } = member;
+function memberPart(member: LabMember): TopologyPart {
+  const { memberName, on } = member;
   return {
-    nodes: [node("member", name, name, { client: clientUrl(member), peer: peerUrl(member) })],
+    nodes: [node("member", memberName, on, { client: clientUrl(member), peer: peerUrl(member) })],
   };
 }
 
@@ -112,11 +113,11 @@ function memberPart(member: MemberIdentity): TopologyPart {
  * Returns the topology links from each host to the etcd member on that host, which the host's
  * Docker engine uses as its cluster store.
  */
-export const clusterStorePart = (members: readonly MemberIdentity[]): TopologyPart => ({
+export const clusterStorePart = (members: readonly LabMember[]): TopologyPart => ({
   links: members.map((member) => ({
     kind: "store",
-    from: hostId(member.memberName),
-    to: nodeId("member", member.memberName, member.memberName),
+    from: hostId(member.on),
+    to: nodeId("member", member.memberName, member.on),
     facts: { url: clientUrl(member) },
   })),
 });

@@ -1,11 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
-import { clientUrl, type MemberIdentity } from "../../../components/etcd/index.ts";
+import { clientUrl } from "../../../components/etcd/index.ts";
 import { EtcdCluster } from "../../../components/index.ts";
 import { ownerOf } from "../../../components/internal/index.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import type { Lab } from "../../environment/lab.ts";
+import type { LabHost } from "../../environment/labDependencies.ts";
+import { isAlive } from "../../environment/labHosts.ts";
 import type { SharedResources } from "../../environment/shared.ts";
-import { etcdClusterParts } from "../../topology/ofComponents.ts";
+import { etcdClusterParts, type LabMember } from "../../topology/ofComponents.ts";
 import { archiveInput } from "../../values/secrets.ts";
 import type { LabSettings } from "../index.ts";
 import { etcdChecks } from "./checks.ts";
@@ -17,7 +19,7 @@ export function buildEtcd(
   shared: SharedResources,
 ): LabOutputs {
   const { members, outputs } = createEtcdCluster(lab, settings, shared);
-  const clientUrls = members.map((member) => [`etcd-${member.memberName}`, clientUrl(member)]);
+  const clientUrls = members.map((member) => [`etcd-${member.on}`, clientUrl(member)]);
   lab.record(...etcdClusterParts(members));
   return {
     ...outputs,
@@ -27,15 +29,12 @@ export function buildEtcd(
   };
 }
 
-function howToConnect(
-  { memberName, tls }: MemberIdentity,
-  members: readonly MemberIdentity[],
-): string {
+function howToConnect({ memberName, on, tls }: LabMember, members: readonly LabMember[]): string {
   const folder = `/etc/dockernet-etcd-${memberName}/now`;
   const client = tls
     ? `cd ${folder} && etcdctl --cacert ca.pem --cert cert.pem --key key.pem`
     : "etcdctl";
-  return `To connect to etcd, run as root on ${memberName}: ${client} --endpoints ${members.map(clientUrl).join(",")} member list`;
+  return `To connect to etcd, run as root on ${on}: ${client} --endpoints ${members.map(clientUrl).join(",")} member list`;
 }
 
 /**
@@ -50,16 +49,18 @@ export function createEtcdCluster(
   const { supervisor, archive, certificates, compaction, metricsPort, clients } = settings;
   const hosts = shared.hosts();
   const tls = shared.hasEtcdTls;
-  const members = hosts.map(({ name, address, ssh }) => ({
-    memberName: name,
+  const identityOn = ({ name, address }: LabHost) => ({
+    memberName: shared.nameOnHosts(name),
     address,
-    host: ssh,
+    clientPort: settings.clientPort,
+    peerPort: settings.peerPort,
     tls,
-  }));
+  });
+  const memberOn = (host: LabHost): LabMember => ({ ...identityOn(host), on: host.name });
   const etcd = new EtcdCluster(
     "etcd",
     {
-      members,
+      members: hosts.map((host) => ({ ...identityOn(host), host: host.ssh })),
       tls,
       supervisor,
       source: archive && { kind: "archive", ...archiveInput(shared, archive) },
@@ -68,12 +69,12 @@ export function createEtcdCluster(
       compaction,
       metricsPort,
       clients,
-      continueFrom: shared.continueFrom,
+      continueFrom: memberNameOf(hosts.map(memberOn), shared.continueFrom),
       owner: ownerOf(shared.identity),
     },
     { parent: lab },
   );
-  const living = members.filter(({ host }) => !host.gone);
+  const living = hosts.filter(isAlive).map(memberOn);
   const outputs = {
     urls: metricsUrls(living, metricsPort),
     quorum: etcd.quorum,
@@ -82,16 +83,19 @@ export function createEtcdCluster(
   return { etcd, members: living, outputs };
 }
 
+/** A user may name a member by the member's host. EtcdCluster refuses a name that is neither. */
+function memberNameOf(members: readonly LabMember[], given: string | undefined) {
+  if (members.some(({ memberName }) => memberName === given)) return given;
+  return members.find(({ on }) => on === given)?.memberName ?? given;
+}
+
 function metricsUrls(
-  members: readonly MemberIdentity[],
+  members: readonly LabMember[],
   metricsPort: number | undefined,
 ): Record<string, string> {
   if (metricsPort === undefined) return {};
   return Object.fromEntries(
-    members.map(({ memberName, address }) => [
-      `metrics-${memberName}`,
-      `http://${address}:${metricsPort}/metrics`,
-    ]),
+    members.map(({ on, address }) => [`metrics-${on}`, `http://${address}:${metricsPort}/metrics`]),
   );
 }
 

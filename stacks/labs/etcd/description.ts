@@ -49,12 +49,17 @@ export const CLUSTER_SETTINGS = {
     .describe(
       "How long etcd keeps old revisions, such as `30m` or `72h`, or `off`; a new cluster keeps `1h`",
     ),
-  metricsPort: port
-    .refine(
-      (chosen) => chosen !== PORTS.etcdClient && chosen !== PORTS.etcdPeer,
-      expected("a port that etcd does not use yet"),
-    )
-    .describe("Port at which each member serves `/metrics` and `/health`, without TLS"),
+  clientPort: port
+    .unwrap()
+    .default(PORTS.etcdClient)
+    .describe("Port at which each member listens for clients"),
+  peerPort: port
+    .unwrap()
+    .default(PORTS.etcdPeer)
+    .describe("Port at which each member listens for the other members"),
+  metricsPort: port.describe(
+    "Port at which each member serves `/metrics` and `/health`, without TLS",
+  ),
   clients: z
     .array(text("a name"))
     .default([])

@@ -37,7 +37,7 @@ export function buildOverlay(
   const { token: clusterToken, caCertificate, clientCertificate, clientKey } = etcd;
   const peers = members.map(({ address }) => address);
   const engines = hosts.map(({ name, address, ssh: host }) => {
-    const endpoint = etcd.clientUrls.apply((urls) => urls[name] ?? "");
+    const endpoint = etcd.clientUrls.apply((urls) => urls[shared.nameOnHosts(name)] ?? "");
     const { store } = new ClusterStoreEngine(
       name,
       {

@@ -1,34 +1,32 @@
-import type { MemberIdentity } from "../../../components/etcd/index.ts";
-import { PORTS } from "../../../components/internal/index.ts";
 import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";
 import type { LabCheck } from "../../checks/schema.ts";
-import { etcdChecks } from "../etcd/checks.ts";
+import type { LabMember } from "../../topology/ofComponents.ts";
+import { etcdChecks, memberFields } from "../etcd/checks.ts";
 
 /**
  * Returns the checks of the lab `overlay`. Expects an etcd member and an overlay container on each
  * host, and the container `outsider`, which is not on the overlay network, on the first host.
  */
 export function overlayChecks(
-  members: readonly MemberIdentity[],
+  members: readonly LabMember[],
   containers: readonly ContainerOnHost[],
   outsider: string,
 ): LabCheck[] {
-  const names = members.map(({ memberName }) => memberName);
   const [first, second] = containers;
   return [
     ...overlayNetworkChecks(
-      members.map(({ memberName: name, address }) => ({ name, address })),
+      members.map(({ on: name, address }) => ({ name, address })),
       containers,
       outsider,
     ),
     ...etcdChecks(members),
     ...members.map(storeCheck),
-    ...names.map(
-      (on): LabCheck => ({
-        id: `9.6-stored-${on}`,
-        title: `the key of ${DEMO} in ${on}'s etcd holds the id that its engine shows`,
+    ...members.map(
+      (member): LabCheck => ({
+        id: `9.6-stored-${member.on}`,
+        title: `the key of ${DEMO} in ${member.on}'s etcd holds the id that its engine shows`,
         kind: "stored",
-        on,
+        ...memberFields(member),
         network: DEMO,
       }),
     ),
@@ -36,12 +34,12 @@ export function overlayChecks(
   ];
 }
 
-const storeCheck = ({ memberName: name, address }: MemberIdentity): LabCheck => ({
+const storeCheck = ({ on: name, address, clientPort }: LabMember): LabCheck => ({
   id: `9.4-store-${name}`,
   title: `the engine of ${name} keeps its networks in etcd`,
   kind: "store",
   on: name,
-  expect: { store: `etcd://${address}:${PORTS.etcdClient}`, advertise: `${address}:2375` },
+  expect: { store: `etcd://${address}:${clientPort}`, advertise: `${address}:2375` },
 });
 
 const duplicateCheck = (first: ContainerOnHost, second: ContainerOnHost): LabCheck => ({

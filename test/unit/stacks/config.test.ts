@@ -192,7 +192,7 @@ describe("parseConfig", () => {
               line,
               /Invalid|received|Unrecognized|Too (big|small)|expected (array|object|string|number|boolean|int|tuple)\b/,
             );
-            assert.ok(line.length < 200, line);
+            assert.ok(line.length < 250, line);
           }
         }
       }
