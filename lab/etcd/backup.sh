@@ -23,13 +23,14 @@
 # Prints the facts by which the workstation chooses the member to copy, or nothing without complete
 # data. A member that does not respond has the index 0.
 standing() {
-  local index leader
+  local index quorum_fact leader
   is_data_complete || return 0
   index=$(print_status_field "$OWN_MEMBER" RaftIndex 2>/dev/null) || index=
   echo "index ${index:-0}"
   echo "bytes $(print_database_bytes)"
-  [ -n "$index" ] && healthy "$OWN_MEMBER" || return 0
-  echo "healthy yes"
+  quorum_fact=$(print_quorum_fact)
+  echo "$quorum_fact"
+  [ "$quorum_fact" = "quorum yes" ] || return 0
   leader=$(print_status_field "$OWN_MEMBER" Leader)
   [ "$leader" != "$(print_status_field "$OWN_MEMBER" MemberID)" ] || echo "leader yes"
 }

@@ -2,7 +2,13 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { Facts } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
-import { type EtcdHost, etcdScript, etcdStream, factsUntil } from "../hosts/etcd/script.ts";
+import {
+  type EtcdHost,
+  etcdScript,
+  etcdStream,
+  factsUntil,
+  quorumIn,
+} from "../hosts/etcd/script.ts";
 import type { ScriptOutput } from "../hosts/stream.ts";
 import { backupName } from "./backupFolder.ts";
 import { type OperatedCluster, type Progress, withShownBytes } from "./cluster.ts";
@@ -24,13 +30,14 @@ export interface SavedBackup {
   readonly file: string;
   readonly bytes: number;
   readonly manifest: Manifest;
-  /** False if the copied member had no quorum, so that the copy may lack the latest writes. */
+  /** True if the copied member had a quorum. Otherwise the copy may lack the latest writes. */
   readonly hadQuorum: boolean;
 }
 
 interface Source {
   readonly host: EtcdHost;
-  readonly hasQuorum: boolean;
+  /** Undefined if the member's host cannot tell. */
+  readonly hasQuorum: boolean | undefined;
   readonly isLeader: boolean;
   readonly raftIndex: number;
   readonly bytes: number;
@@ -56,11 +63,12 @@ export async function saveBackup(
   });
 
   const counts = formatKeyCounts(manifest.keys);
-  const hadQuorum = source.hasQuorum;
+  const hadQuorum = source.hasQuorum === true;
   progress.report(`the scratch member holds ${counts}${hadQuorum ? ", as the cluster does" : ""}`);
+  const doubt = source.hasQuorum === false ? "etcd has no quorum" : "etcd's quorum is unknown";
   if (!hadQuorum)
     progress.report(
-      "etcd has no quorum, so this copy may be behind: " +
+      `${doubt}, so this copy may be behind: ` +
         `it lacks writes that ${manifest.source} has not confirmed`,
     );
   const bytes = statSync(file).size;
@@ -95,7 +103,7 @@ async function standingOf(host: EtcdHost): Promise<Source | string> {
   if (facts.get("index") === undefined) return `${host.name} has no complete data`;
   return {
     host,
-    hasQuorum: facts.get("healthy") === "yes",
+    hasQuorum: quorumIn(facts),
     isLeader: facts.get("leader") === "yes",
     raftIndex: Number(facts.get("index")),
     bytes: Number(facts.get("bytes")) || 0,

@@ -1,4 +1,4 @@
-import { type EtcdHost, etcdStream, factsUntil } from "../hosts/etcd/script.ts";
+import { type EtcdHost, etcdStream, factsUntil, quorumIn } from "../hosts/etcd/script.ts";
 import {
   type EtcdKey,
   type KeyCounts,
@@ -43,8 +43,8 @@ export interface MemberInspection {
   /** The error that etcd logs if it cannot use the member's data; empty otherwise. */
   readonly complaint: string;
   readonly running: boolean;
-  /** True if the etcd member has a quorum. */
-  readonly healthy: boolean;
+  /** True if the etcd member has a quorum; undefined if the member's host cannot tell. */
+  readonly healthy: boolean | undefined;
   /** Undefined if the member's keys cannot be read. Reading them needs no quorum. */
   readonly keys: KeyComparison | undefined;
 }
@@ -61,7 +61,8 @@ export function inspectMember(host: EtcdHost, backup: Backup): Promise<MemberIns
   const variables = { BACKUP: idOf(backup) };
   const call = { script: RESTORE_SCRIPT, verb: "look", variables, bytes: LARGEST_DATABASE };
   return etcdStream(host, call, async (output) => {
-    const { get } = await factsUntil(output, "keys");
+    const facts = await factsUntil(output, "keys");
+    const { get } = facts;
     const keys = await compareKeys(listedKeys(output, host.name), backup.keys()).catch((error) => {
       if (error instanceof UnlistedKeys) return undefined;
       throw error;
@@ -78,7 +79,7 @@ export function inspectMember(host: EtcdHost, backup: Backup): Promise<MemberIns
       withdrawn: timeOf("withdrawn"),
       complaint: get("complaint") ?? "",
       running: get("running") === "yes",
-      healthy: get("healthy") === "yes",
+      healthy: quorumIn(facts),
       keys,
     };
   });

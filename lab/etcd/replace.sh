@@ -120,14 +120,10 @@ move_back() {
 
 systemd() { [ -e "$UNIT_FILE" ]; }
 
-# runs: succeeds if the etcd member is running, and sets `pid`. Only the exit code 1 of pidof(8)
-# means that no etcd is running, so any other failure of pidof is an error.
+# runs: succeeds if the etcd member is running, and sets `pid`.
 runs() {
-  all=$(pidof etcd) || [ $? = 1 ] || refuse "pidof fails on this host, so it is unknown whether it runs; install sysvinit-utils"
-  for pid in $all; do
-    if tr '\0' ' ' <"/proc/$pid/cmdline" | grep -Fq -- "etcd --name $NAME --initial-advertise"; then return; fi
-  done
-  return 1
+  pid=$(print_member_pid) || exit
+  [ -n "$pid" ]
 }
 
 stop_member() {

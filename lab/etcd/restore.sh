@@ -38,11 +38,11 @@ look() {
   [ -z "$written" ] || echo "written $written"
   [ "$(print_file_if_present "$NOTE")" != "${BACKUP:?}" ] || find "$NOTE" -printf 'withdrawn %T@\n'
   if ! runs; then
-    printf 'keys\nunlisted\n'
+    printf 'quorum no\nkeys\nunlisted\n'
     return
   fi
   echo "running yes"
-  ! healthy "$OWN_MEMBER" || echo "healthy yes"
+  print_quorum_fact
   list_keys "$OWN_MEMBER" local
 }
 

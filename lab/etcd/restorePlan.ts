@@ -140,7 +140,8 @@ export function describeMemberState({
 }: MemberInspection): string {
   const usable = complaint === "" ? "" : `, which etcd cannot use (${complaint})`;
   const data = written === undefined ? "no data" : `data written ${written.toISOString()}${usable}`;
-  const quorum = healthy ? "running with a quorum" : "running without a quorum";
+  const knownQuorum = healthy ? "running with a quorum" : "running without a quorum";
+  const quorum = healthy === undefined ? "running, quorum unknown" : knownQuorum;
   return `${name}: ${running ? quorum : "not running"}, ${keys ? formatKeyCounts(keys.counts) : data}`;
 }
 

@@ -1,74 +1,115 @@
 import * as z from "zod";
-import { readScript } from "../../components/internal/index.ts";
+import {
+  type FactScript,
+  type Facts,
+  readFacts,
+  shellScript,
+} from "../../components/internal/index.ts";
+import { clusterStore } from "./engineInfo.ts";
+import { etcdScriptText } from "./etcd/script.ts";
 import { KeyNotFound, leafKeys, V2Response } from "./etcd/v2.ts";
 import { ProbeError } from "./probeError.ts";
 import { parseJsonOrUndefined } from "./readJson.ts";
 import type { HostSession } from "./session.ts";
 
-const ASK = `${readScript(new URL("etcd/ask.sh", import.meta.url))}\nask_member "$@"`;
+/** An etcd member, and a session on its host. The host may run members of other clusters too. */
+export interface NamedMember {
+  readonly name: string;
+  readonly session: HostSession;
+}
+
+export const ASK_SCRIPT = new URL("etcd/ask.sh", import.meta.url);
+const STORE_SCRIPT = new URL("etcd/store.sh", import.meta.url);
 /**
  * The etcd key under which Docker's libnetwork stores networks (see libnetwork's datastore
  * package).
  */
 const NETWORKS = "/docker/network/v1.0/network";
 const PATIENCE_SEC = 3;
+/** Without a quorum, several requests time out in turn. */
+const STANDING_MS = 20_000;
 
 const Version = z.object({ etcdserver: z.string() });
-const Committed = z.object({ action: z.literal("get") });
+const Urls = z.array(z.string());
 const Members = z.object({
-  members: z.array(z.object({ name: z.string(), clientURLs: z.array(z.string()) })),
+  members: z.array(z.object({ name: z.string(), clientURLs: Urls, peerURLs: Urls })),
 });
 const Self = z.object({ name: z.string(), state: z.string() });
 const Value = z.object({ node: z.object({ value: z.string() }) });
 const Stored = z.object({ id: z.string(), name: z.string() });
 
 /**
- * Returns the version of the etcd member at a client URL, by default the member on this host.
- * Returns undefined if the member does not respond.
+ * Returns the etcd version of a member, or of the peer at the client URL `url`. Returns undefined
+ * if there is no response.
  */
-export const etcdVersion = async (session: HostSession, url = ""): Promise<string | undefined> =>
-  (await askOrUndefined(session, `${url}/version`, Version))?.etcdserver;
+export const etcdVersion = async (member: NamedMember, url = ""): Promise<string | undefined> =>
+  Version.safeParse(await askMember(member, `${url}/version`)).data?.etcdserver;
+
+const STANDINGS = ["quorum", "data", "empty", "damaged", "unknown"] as const;
 
 /**
- * True if the etcd member on a host has a quorum. Uses a quorum read instead of /health, because
- * /health also fails during an alarm, when the v2 API still accepts writes.
+ * `quorum` if a member has a quorum, and `unknown` if its host cannot tell. A member without a
+ * quorum has `data`, is `empty`, or is `damaged` if its data is neither complete nor gone.
  */
-export const etcdHealthy = async (session: HostSession): Promise<boolean> =>
-  (await askOrUndefined(session, `/v2/keys/?quorum=true`, Committed)) !== undefined;
+export type Standing = (typeof STANDINGS)[number];
+
+export const standingFacts = (name: string): FactScript => ({
+  script: ASK_SCRIPT,
+  variables: { NAME: name },
+  call: "standing",
+});
+
+export const standingIn = ({ get }: Facts): Standing =>
+  STANDINGS.find((each) => each === get("standing")) ?? "unknown";
+
+/** True if a member has a quorum. Returns undefined if the member's host cannot tell. */
+export async function hasQuorum({ name, session }: NamedMember): Promise<boolean | undefined> {
+  const command = ["sh", "-c", shellScript([standingFacts(name)])];
+  const printed = await session.run(command, STANDING_MS).catch(() => "");
+  const standing = standingIn(readFacts(printed));
+  return standing === "unknown" ? undefined : standing === "quorum";
+}
 
 /**
- * True if the host confirms that no etcd process is running. Only exit code 1 of pidof(8) counts as
- * confirmation, and any other failure gives false.
+ * Returns the command line of a member, which is empty if the member does not run. Returns
+ * undefined if the member's host cannot tell.
  */
-export const etcdStopped = async (session: HostSession): Promise<boolean> =>
-  (await session.readOrUndefined(["sh", "-c", "pidof etcd || [ $? = 1 ]"])) === "";
+export async function etcdArguments({ name, session }: NamedMember): Promise<string[] | undefined> {
+  const script = etcdScriptText(ASK_SCRIPT, "arguments", { NAME: name });
+  const printed = await session.readOrUndefined(["sh", "-c", script]);
+  return printed?.split("\n").filter((word) => word !== "");
+}
+
+/** True if a member's host confirms that the member does not run. */
+export const etcdStopped = async (member: NamedMember): Promise<boolean> =>
+  (await etcdArguments(member))?.length === 0;
 
 /**
- * Returns the cluster members known to the etcd member on a host, sorted by name. Returns undefined
- * if that member does not respond.
+ * Returns the cluster members that a member knows, sorted by name. Returns undefined if that member
+ * does not respond.
  */
-export const etcdMembers = async (session: HostSession) =>
-  (await askOrUndefined(session, `/v2/members`, Members))?.members.sort((a, b) =>
+export const etcdMembers = async (member: NamedMember) =>
+  Members.safeParse(await askMember(member, "/v2/members")).data?.members.sort((a, b) =>
     a.name < b.name ? -1 : 1,
   );
 
 /**
- * Returns the name and role (`leader` or `follower`) of the etcd member on a host, or undefined if
- * no member responds.
+ * Returns the name and role (`leader` or `follower`) of a member, or undefined if the member does
+ * not respond.
  */
 export async function etcdSelf(
-  session: HostSession,
+  member: NamedMember,
 ): Promise<{ readonly name: string; readonly role: string } | undefined> {
-  const self = await askOrUndefined(session, `/v2/stats/self`, Self);
+  const self = Self.safeParse(await askMember(member, "/v2/stats/self")).data;
   return self && { name: self.name, role: self.state.replace(/^State/, "").toLowerCase() };
 }
 
 /**
- * Returns the name and role of the etcd member on a host, and whether the member has a quorum.
- * Returns undefined if no member responds.
+ * Returns the name and role of a member, and whether the member has a quorum. Returns undefined if
+ * the member does not respond.
  */
-export async function etcdMember(session: HostSession) {
-  const [self, healthy] = await Promise.all([etcdSelf(session), etcdHealthy(session)]);
+export async function etcdMember(member: NamedMember) {
+  const [self, healthy] = await Promise.all([etcdSelf(member), hasQuorum(member)]);
   return self && { ...self, healthy };
 }
 
@@ -76,24 +117,48 @@ export async function etcdMember(session: HostSession) {
  * Returns the network that etcd stores under a Docker network ID, or undefined if etcd has no such
  * network.
  */
-export async function storedNetwork(session: HostSession, id: string) {
-  const found = await readKey(session, `${NETWORKS}/${id}/`, Value);
+export async function storedNetwork(member: NamedMember, id: string) {
+  const found = parseKey(await askMember(member, `/v2/keys${NETWORKS}/${id}/`), Value);
   return Stored.safeParse(parseJsonOrUndefined(found?.node.value)).data;
 }
 
+interface StoreKey {
+  readonly key: string;
+  readonly meaning: string;
+}
+
+const DOCKER_KEYS = "/v2/keys/docker?recursive=true";
+
 /**
  * Returns all etcd keys below /docker, each with a description of the key's purpose. Throws if the
- * host's etcd member does not respond.
+ * member does not respond.
  */
-export async function storeKeys(
-  session: HostSession,
-): Promise<{ readonly key: string; readonly meaning: string }[]> {
-  const found = await readKey(session, `/docker?recursive=true`, V2Response);
-  return leafKeys(found?.node ?? {})
+export const storeKeys = async (member: NamedMember): Promise<StoreKey[]> =>
+  describeKeys(await askMember(member, DOCKER_KEYS));
+
+/** Like {@link storeKeys}, for the cluster store of a host's engine. */
+export const engineStoreKeys = async (session: HostSession): Promise<StoreKey[]> =>
+  describeKeys(await askEngineStore(session, DOCKER_KEYS));
+
+/** Returns the ports of the cluster store of a host's engine, as far as they can be read. */
+export async function engineStorePorts(session: HostSession) {
+  const [member] =
+    Members.safeParse(await askEngineStore(session, "/v2/members")).data?.members ?? [];
+  const store = await clusterStore(session);
+  return { clientPort: portOf(store?.url), peerPort: portOf(member?.peerURLs[0]) };
+}
+
+/** Reads the text, because the class URL hides a port that is the default of its scheme. */
+export function portOf(url = ""): number | undefined {
+  const [, port] = /:(\d+)(?:\/|$)/.exec(url) ?? [];
+  return port === undefined ? undefined : Number(port);
+}
+
+const describeKeys = (answer: unknown): StoreKey[] =>
+  leafKeys(parseKey(answer, V2Response)?.node ?? {})
     .flatMap(({ key }) => key ?? [])
     .sort()
     .map((key) => ({ key, meaning: describeStoreKey(key) }));
-}
 
 /**
  * Descriptions of the etcd keys below /docker, by key prefix (see libnetwork's datastore package).
@@ -119,33 +184,29 @@ export const describeStoreKey = (key: string): string =>
   MEANINGS.find(([prefix]) => key.startsWith(prefix))?.[1] ?? "not the engine's";
 
 /**
- * Reads a key with etcd's v2 API. Returns undefined only if etcd reports that the key does not
- * exist, and throws on any other failure.
+ * Parses the v2 API's answer for a key. Returns undefined only if etcd reports that the key does
+ * not exist, and throws on any other failure.
  */
-async function readKey<T extends z.ZodType>(
-  session: HostSession,
-  key: string,
-  as: T,
-): Promise<z.infer<T> | undefined> {
-  const answer = await askOrUndefined(session, `/v2/keys${key}`, z.unknown());
+function parseKey<T extends z.ZodType>(answer: unknown, as: T): z.infer<T> | undefined {
   if (KeyNotFound.safeParse(answer).success) return undefined;
   const { success, data } = as.safeParse(answer);
   if (!success) throw new ProbeError("etcd did not answer for the engines' keys");
   return data;
 }
 
-/**
- * Sends a request to etcd from a host and returns the parsed response, or undefined on failure. A
- * bare path goes to the member on that host, and a full URL can address any member.
- */
-async function askOrUndefined<T extends z.ZodType>(
-  session: HostSession,
-  url: string,
-  as: T,
-): Promise<z.infer<T> | undefined> {
-  return as.safeParse(
-    parseJsonOrUndefined(
-      await session.runOrUndefined(["sh", "-c", ASK, "sh", String(PATIENCE_SEC), url]),
-    ),
-  ).data;
+/** A bare path goes to the member itself, and a full URL can address any member of its cluster. */
+const askMember = ({ name, session }: NamedMember, url: string): Promise<unknown> =>
+  askOrUndefined(session, etcdScriptText(ASK_SCRIPT, 'ask_member "$@"', { NAME: name }), url);
+
+async function askEngineStore(session: HostSession, path: string): Promise<unknown> {
+  const address = URL.parse((await clusterStore(session))?.url ?? "")?.host;
+  if (!address) return undefined;
+  const script = etcdScriptText(STORE_SCRIPT, 'ask_store "$@"', {});
+  return askOrUndefined(session, script, `${address}${path}`);
+}
+
+/** Runs a script that sends a request to etcd. Returns the JSON response, or undefined on failure. */
+async function askOrUndefined(session: HostSession, script: string, url: string): Promise<unknown> {
+  const command = ["sh", "-c", script, "sh", String(PATIENCE_SEC), url];
+  return parseJsonOrUndefined(await session.runOrUndefined(command));
 }

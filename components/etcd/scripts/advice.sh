@@ -51,10 +51,10 @@ print_access_advice() {
   name=$(print_member_names "$1") || return
   etcdctl="$(print_etcdctl_command "$1") --user root" || return
   if [ -z "$tls_folder" ]; then
-    echo "it needs TLS, so turn it off. As root on $name: $etcdctl auth disable"
+    echo "it needs TLS, so turn it off. As root on the host of $name: $etcdctl auth disable"
     return
   fi
-  echo "grant the role root to the etcd user $MEMBER_CN. As root on $name:" \
+  echo "grant the role root to the etcd user $MEMBER_CN. As root on the host of $name:" \
     "$etcdctl user add $MEMBER_CN --no-password; $etcdctl user grant-role $MEMBER_CN root"
 }
 
@@ -67,7 +67,7 @@ print_majority_advice() {
 # print_disarm_advice URLS: prints the end of a sentence.
 print_disarm_advice() {
   if [ -n "${LAB_RECOVER-}" ]; then
-    echo ". As root on $(print_member_names "${1%%,*}"): $(print_etcdctl_command "$1") alarm disarm"
+    echo ". As root on the host of $(print_member_names "${1%%,*}"): $(print_etcdctl_command "$1") alarm disarm"
   else
     echo ": ${RECOVER-}"
   fi

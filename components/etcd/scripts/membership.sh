@@ -8,6 +8,7 @@
 . ./process.sh
 . ./turn.sh
 . ./cause.sh
+. ./ownQuorum.sh
 . ./sides.sh
 . ./wal.sh
 
@@ -71,7 +72,7 @@ await_health() {
 holds_quorum() {
   local deadline
   deadline=$(print_deadline "$ELECTION_SEC")
-  until has_leader; do
+  until has_leader "$own_client_url"; do
     if is_past "$deadline"; then
       drifted "it has no quorum with its peers on TCP port $PEER_PORT; up waits for the quorum, or shows the cause"
     fi
@@ -97,19 +98,4 @@ holds_token_key() {
 restore_token_key() {
   is_token_key_wrong || return 0
   run_etcdctl "$own_client_url" 3 put "$TOKEN_KEY" "$TOKEN" >/dev/null || :
-}
-
-# Succeeds if the member reports a leader. Unlike etcd's health check, this distinguishes a lost
-# quorum from a slow response. A unit that is still activating counts as having no leader, because
-# etcd serves no clients before its first quorum.
-has_leader() {
-  local state status
-  state=$(print_unit_state) || exit
-  [ "$state" != activating ] || return 1
-  status=$(run_etcdctl "$own_client_url" 3 endpoint status -w fields) || :
-  case $status in
-  *'"Leader" : 0'*) return 1 ;;
-  *'"Leader" : '*) return 0 ;;
-  *) refuse "cannot tell whether it has a quorum: no answer at $own_client_url" ;;
-  esac
 }

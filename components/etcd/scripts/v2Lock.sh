@@ -66,5 +66,5 @@ refuse_without_v2_root() {
   name=$(print_member_names "$1") || exit
   etcdctl="ETCDCTL_API=2 $(print_etcdctl_path) $(print_etcdctl_tls_flags 2) --endpoints $1" || exit
   etcdctl="$etcdctl --username root"
-  refuse "the v2 API cannot be closed to the clients, because its user $MEMBER_CN lacks the role root. As root on $name: $etcdctl user add $MEMBER_CN; $etcdctl user grant $MEMBER_CN --roles root"
+  refuse "the v2 API cannot be closed to the clients, because its user $MEMBER_CN lacks the role root. As root on the host of $name: $etcdctl user add $MEMBER_CN; $etcdctl user grant $MEMBER_CN --roles root"
 }

@@ -15,7 +15,8 @@ const TABLES: Readonly<
     "HOST, ADDRESS, ENGINE, CLUSTER STORE, ETCD MEMBER",
     ({ host, address, engine, store, member, missing }) => {
       const lost = missing.some(({ kind }) => kind === "member") ? "missing" : "-";
-      const health = member?.healthy ? "healthy" : "without a quorum";
+      const knownHealth = member?.healthy ? "healthy" : "without a quorum";
+      const health = member?.healthy === undefined ? "quorum unknown" : knownHealth;
       return [
         [
           host,

@@ -1,42 +1,67 @@
 # shellcheck source-path=lab/hosts/etcd
-# Read-only queries that run on an etcd member's host. Requests to etcd use the member's TLS
-# certificates if the member has any. Functions:
+# Read-only queries about the etcd member NAME, which run on that member's host. Requests to etcd
+# use the member's TLS certificates if the member has any. Functions:
 #   ask_member SEC URL   Prints etcd's response to a request, waiting up to SEC seconds. A URL that
-#                        begins with a slash goes to the member on this host.
-#   standing             Prints the state of the etcd member NAME: `quorum`, `data` (has data but no
-#                        quorum) or `empty`. Prints nothing if the data is neither complete nor gone.
+#                        begins with a slash goes to the member NAME.
+#   standing             Prints the fact `standing`: `quorum`, or `unknown` if the host cannot tell.
+#                        Without a quorum: `data`, `empty`, or `damaged` if the data is neither
+#                        complete nor gone.
+#   arguments            Prints the command line of the running member, one argument per line.
 #   certificates         Prints a line for each certificate that etcd or the Docker engine uses: the
 #                        user (`etcd` or `engine`), the certificate and its CA bundle in base64, and
 #                        the host's current time.
-. ../../../components/etcd/scripts/data.sh
-. ../../../components/etcd/scripts/http.sh
+. ./client.sh
+
+STORE_STATE=/var/lib/dockernet-cluster-store
 
 ask_member() {
-  tls_folder=
-  for folder in /etc/dockernet-etcd-*/now; do
-    if [ -e "$folder" ]; then tls_folder=$folder; fi
-  done
-  sec=$(($1 * ${SLOWNESS:-1}))
+  local limit_sec="$(($1 * ${SLOWNESS:-1}))"
   case $2 in
-  /*) run_curl "$sec" "$(print_scheme)://127.0.0.1:2379$2" ;;
-  *) run_curl "$sec" "$2" ;;
+  /*) run_curl "$limit_sec" "$OWN_MEMBER$2" ;;
+  *) run_curl "$limit_sec" "$2" ;;
   esac
 }
 
 standing() {
-  if ask_member 2 '/v2/keys/?quorum=true' 2>/dev/null | grep -q '"action":"get"'; then
-    echo "standing quorum"
+  local standing
+  standing=$(print_standing) || standing=unknown
+  echo "standing $standing"
+}
+
+print_standing() {
+  local quorum condition
+  quorum=$(print_own_quorum "$OWN_MEMBER" "$OWN_PEER") || return
+  if [ "$quorum" = yes ]; then
+    echo quorum
   elif is_data_complete; then
-    echo "standing data"
-  elif [ "$(print_data_condition)" = gone ]; then
-    echo "standing empty"
+    echo data
+  else
+    condition=$(print_data_condition) || return
+    case $condition in
+    gone) echo empty ;;
+    unknown) echo unknown ;;
+    *) echo damaged ;;
+    esac
   fi
 }
 
+arguments() {
+  local pid
+  pid=$(print_member_pid) || exit
+  [ -z "$pid" ] || tr '\0' '\n' <"/proc/$pid/cmdline"
+}
+
+# The host's engine may keep its networks in the cluster of another environment.
 certificates() {
-  for folder in /var/lib/dockernet-etcd-*/tls /var/lib/dockernet-cluster-store/certificates/now; do
-    [ -e "$folder/cert.pem" ] || continue
-    case $folder in */tls) whose=etcd ;; *) whose=engine ;; esac
-    echo "certificate $whose $(base64 -w 0 "$folder/cert.pem") $(base64 -w 0 "$folder/ca.pem") $(date +%s)"
-  done
+  local owner engine_owner
+  print_certificate etcd "$STATE/tls"
+  owner=$(print_file_if_present "$STATE/owner") || exit
+  engine_owner=$(print_file_if_present "$STORE_STATE/owner") || exit
+  [ "$engine_owner" != "$owner" ] || print_certificate engine "$STORE_STATE/certificates/now"
+}
+
+# print_certificate USER FOLDER
+print_certificate() {
+  [ -e "$2/cert.pem" ] || return 0
+  echo "certificate $1 $(base64 -w 0 "$2/cert.pem") $(base64 -w 0 "$2/ca.pem") $(date +%s)"
 }

@@ -5,8 +5,8 @@ import {
   type Finding,
   problem,
 } from "../../../components/internal/index.ts";
+import { ASK_SCRIPT, type NamedMember } from "../etcd.ts";
 import { factsOn } from "../facts.ts";
-import type { HostSession } from "../session.ts";
 
 /**
  * A TLS certificate found on a host, and the CA bundle installed with the certificate, both in PEM
@@ -27,20 +27,22 @@ const RENEW =
   "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then npx pulumi up";
 const CORRECT_CLOCKS = `${CLOCK_FIX}; then npx pulumi up replaces certificates that are not valid yet`;
 
-/** The script that prints a host's etcd certificates, one `certificate` line each. */
-export const CERTIFICATE_FACTS: FactScript = {
-  script: new URL("ask.sh", import.meta.url),
+/** Returns the script that prints the certificates of the member `name` and of its engine. */
+export const certificateFacts = (name: string): FactScript => ({
+  script: ASK_SCRIPT,
+  variables: { NAME: name },
   call: "certificates",
-};
+});
 
 /**
- * Reads the certificates that etcd and the Docker engine use on a host. Returns an empty list if
- * TLS is off, and undefined if the host does not respond.
+ * Reads the certificates that a member and its Docker engine use. Returns an empty list if TLS is
+ * off, and undefined if the host does not respond.
  */
-export async function hostCertificates(
-  session: HostSession,
-): Promise<HostCertificate[] | undefined> {
-  const facts = await factsOn(session, CERTIFICATE_FACTS);
+export async function hostCertificates({
+  name,
+  session,
+}: NamedMember): Promise<HostCertificate[] | undefined> {
+  const facts = await factsOn(session, certificateFacts(name));
   return facts && certificatesOf(facts);
 }
 

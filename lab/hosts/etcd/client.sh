@@ -7,7 +7,7 @@
 #   NAME     the name of the etcd member on this host
 #   SIZE_MB  the size of the data that the script works on; 0 by default
 . ../../../components/etcd/scripts/storage.sh
-. ../../../components/etcd/scripts/http.sh
+. ../../../components/etcd/scripts/ownQuorum.sh
 
 SUBJECT="etcd member $NAME"
 # shellcheck disable=SC2034 # used by common.sh
@@ -25,7 +25,10 @@ flag() { print_last_command | sed -n "s/.* --$1[ =]\([^ ]*\).*/\1/p"; }
 
 own_port=$(flag advertise-client-urls)
 own_port=${own_port##*:}
-OWN_MEMBER=$(print_scheme)://127.0.0.1:${own_port:-2379}
+# A member that was never started has no port, and etcd's default port may belong to another cluster.
+# Nothing listens on port 0.
+OWN_MEMBER=$(print_scheme)://127.0.0.1:${own_port:-0}
+OWN_PEER=$(flag listen-peer-urls)
 
 # program_folder: prints the directory of the etcd binaries, as recorded by the script that set up
 # the member. Without that record, prints the directory of the etcd found on PATH.
@@ -66,10 +69,11 @@ print_status_field() {
 # response.
 api() { run_curl "$LONG_SEC" -f "$@"; }
 
-healthy() {
-  local output
-  output=$(PATIENCE=3 ctl "$1" endpoint health 2>&1) || : # An alarm fails the command too.
-  list_quorate_urls "$output" | grep -q .
+# Prints the fact `quorum`: yes, no, or unknown if the host cannot tell.
+print_quorum_fact() {
+  local quorum
+  quorum=$(print_own_quorum "$OWN_MEMBER" "$OWN_PEER" 2>/dev/null) || quorum=unknown
+  echo "quorum $quorum"
 }
 
 # await_healthy URL [PID]: waits until the etcd member at URL has a quorum. Fails after LONG_SEC
@@ -77,7 +81,7 @@ healthy() {
 await_healthy() {
   local deadline
   deadline=$(print_deadline "$LONG_SEC")
-  until healthy "$1"; do
+  until is_healthy "$1" "$((2 * ${SLOWNESS:-1}))"; do
     if is_past "$deadline" || { [ -n "${2-}" ] && ! kill -0 "$2" 2>/dev/null; }; then return 1; fi
     sleep 0.2
   done

@@ -38,6 +38,12 @@ const LEAST_RATE = 100_000;
  */
 const GRACE_SEC = 30;
 
+/** Reads the fact `quorum` of client.sh. Returns undefined if the member's host cannot tell. */
+export function quorumIn({ get }: Facts): boolean | undefined {
+  if (get("quorum") === "yes") return true;
+  return get("quorum") === "no" ? false : undefined;
+}
+
 /** Returns shell code that sets the variables, includes an etcd script and calls `verb`. */
 export const etcdScriptText = (
   script: URL,

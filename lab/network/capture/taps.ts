@@ -1,11 +1,6 @@
-import {
-  hostId,
-  hostOf,
-  PORTS,
-  parseNodeId,
-  withoutPrefix,
-} from "../../../components/internal/index.ts";
+import { hostId, hostOf, parseNodeId, withoutPrefix } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
+import { portOf } from "../../hosts/etcd.ts";
 import { type Interface, interfacesOf } from "../../hosts/interfaces.ts";
 import {
   needsRoot,
@@ -56,6 +51,9 @@ export interface CaptureTarget {
     readonly address?: string;
     readonly port?: string;
     readonly containerPort?: string | undefined;
+    /** For an etcd member: its URLs for clients and for the other members. */
+    readonly client?: string;
+    readonly peer?: string;
     /**
      * If the capture target is a Docker network: the network's driver, and its macvlan or ipvlan
      * parent interface if it has one.
@@ -177,7 +175,7 @@ async function tapsOf(inventory: Inventory, node: CaptureTarget): Promise<Tap[]>
   const isAddressed = ({ addresses }: Interface) => addresses.length > 0;
   if (kind === "host") return taps(isAddressed);
   if (kind === "member")
-    return taps(isAddressed, `tcp port ${PORTS.etcdClient} or tcp port ${PORTS.etcdPeer}`);
+    return taps(isAddressed, `tcp port ${portOf(facts.client)} or tcp port ${portOf(facts.peer)}`);
   if (kind === "port") {
     const receives = (each: Interface) =>
       facts.address === "0.0.0.0"

@@ -1,6 +1,6 @@
-import { portsInWords } from "../../../components/host/index.ts";
+import { type EtcdPorts, portsInWords } from "../../../components/host/index.ts";
 import { PORTS, problem, sh } from "../../../components/internal/index.ts";
-import { storeKeys } from "../../hosts/etcd.ts";
+import { engineStoreKeys, engineStorePorts } from "../../hosts/etcd.ts";
 import { interfacesOf } from "../../hosts/interfaces.ts";
 import { observe } from "../../hosts/observe.ts";
 import { netnsExecOfOverlay } from "../../hosts/overlayFacts.ts";
@@ -9,14 +9,14 @@ import { addressRows, containerRows, type Driver } from "./driver.ts";
 import { missingCable } from "./veth.ts";
 
 /**
- * The rows that describe an overlay network, by its scope (`global` for etcd, `swarm` for swarm
+ * Returns the rows that describe an overlay network, by its scope (`global` for etcd, `swarm` for swarm
  * mode): where the network is stored, which ports must be open, and what happens if the store is
  * lost.
  */
-const ROWS_BY_SCOPE: Readonly<Record<string, string[][]>> = {
+const rowsByScope = (etcd: EtcdPorts): Readonly<Record<string, string[][]>> => ({
   global: [
     ["kept by", "etcd, the cluster store of every engine, so every engine shows it"],
-    ["ports", portsInWords("overlay")],
+    ["ports", portsInWords("overlay", etcd)],
     [
       "without etcd",
       "containers still reach each other; no network or container can be created on it",
@@ -35,7 +35,7 @@ const ROWS_BY_SCOPE: Readonly<Record<string, string[][]>> = {
         "nothing can be created, and tasks that end are not replaced",
     ],
   ],
-};
+});
 
 export const overlay: Driver = {
   what: "an overlay network that spans hosts, as seen",
@@ -63,12 +63,14 @@ export const overlay: Driver = {
   async look({ session }, network) {
     const seen = observe(session);
     const facts = await seen.overlay(network);
-    const keys = network.scope === "global" ? await ignoreProbeError(storeKeys(session)) : [];
+    const isInEtcd = network.scope === "global";
+    const keys = isInEtcd ? await ignoreProbeError(engineStoreKeys(session)) : [];
+    const etcdPorts = isInEtcd ? await engineStorePorts(session) : {};
     const vxlan =
       facts && `network ${facts.vni}, MTU ${facts.mtu}, in UDP packets to port ${PORTS.vxlan}`;
     return [
       ...addressRows(network),
-      ...(ROWS_BY_SCOPE[network.scope] ?? []),
+      ...(rowsByScope(etcdPorts)[network.scope] ?? []),
       ...containerRows(await seen.containers(), network),
       ["VXLAN", vxlan ?? "none of its containers runs here"],
       ...(facts?.neighbours ?? []).map((each) => ["ARP", `${each.address} is ${each.mac}`]),

@@ -8,7 +8,7 @@ import {
 import {
   answersAbout,
   guardDrops,
-  HOST_PORTS,
+  hostPortsOf,
   isClusterLab,
   managerOf,
   type NeededPort,
@@ -86,7 +86,7 @@ export async function inspectBetweenHosts(
     ...known.map(({ facts, host }) => ownMtu(facts, host.address)),
   );
   const needs = {
-    ports: Object.assign({}, ...labs.filter(isClusterLab).map((each) => HOST_PORTS[each])),
+    ports: Object.assign({}, ...labs.filter(isClusterLab).map((each) => hostPortsOf(each, etcd))),
     overlay: lab && { lab, mtu: settings[lab].mtu ?? defaultMtu },
     checksSource: hasTls,
   };

@@ -19,6 +19,7 @@ import { lostSettingsProblem } from "../../../stacks/settings/displaced.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";
 import { usesLocalEngine } from "../../../stacks/settings/hostNeeds.ts";
 import { accessToOwnHost } from "../../../stacks/settings/hosts.ts";
+import { nameOnHosts } from "../../../stacks/settings/names.ts";
 import { hostsOf, labsOn, usesWorkstation } from "../../../stacks/settings/placement.ts";
 import { nodeNames } from "../../../stacks/settings/practiceNodes.ts";
 import { publicAddressWarnings } from "../../../stacks/settings/publicAddresses.ts";
@@ -57,7 +58,7 @@ import {
   onVms,
 } from "./needs.ts";
 import { judgePlacement } from "./placement.ts";
-import { hasHadQuorum, judgeQuorum, memberStatesOf } from "./quorum.ts";
+import { hasHadQuorum, judgeQuorum, memberStatesOf, membersInState } from "./quorum.ts";
 import { readDeployment, type StackInspection } from "./state.ts";
 import { judgeStoredKeys } from "./storedKeys.ts";
 import { judgeBridgeFilter, judgeProxies, judgeRoot, judgeSystem } from "./system.ts";
@@ -234,7 +235,9 @@ async function inspectHosts(
   const up = Object.keys(state.hosts).length > 0;
   const isOverlayRunning = runsClusterStore(state.resources);
   const asked = up && clusterSettings(config) && hasHadQuorum(state.resources) ? hosts : [];
-  const memberStates = await memberStatesOf(asked.map(({ name, access }) => [name, access]));
+  const memberStates = await memberStatesOf(
+    asked.map(({ name, access }) => ({ name: nameOnHosts(config, name), on: name, access })),
+  );
   const refused = asked.flatMap(({ name, settings }) => {
     const memberState = memberStates.get(name);
     return typeof memberState === "object"
@@ -243,6 +246,9 @@ async function inspectHosts(
   });
   const lost = judgeQuorum(config.identity.stack, memberStates);
   const quorumFindings = lost ? [lost] : [];
+  const unread = membersInState(memberStates, "unknown").flatMap((name) =>
+    findingsOn(name, [skipped("etcd-quorum", "cannot tell whether its etcd member has a quorum")]),
+  );
   const answering = hosts.filter(({ name }) => !refused.some(({ on }) => on === name));
   const hangs = lost !== undefined && config.labs.includes("overlay");
   const looked = await Promise.all(
@@ -251,6 +257,7 @@ async function inspectHosts(
   return [
     ...findingsOn(answering[0]?.name ?? WORKSTATION_LABEL, quorumFindings),
     ...refused,
+    ...unread,
     ...looked.flatMap(({ findings }) => findings),
     ...(await inspectBetweenHosts(looked, config)),
   ];

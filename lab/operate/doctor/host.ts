@@ -12,7 +12,6 @@ import {
   type Finding,
   ok,
   ownerOf,
-  PORTS,
   problem,
   readFacts,
   shellScript,
@@ -23,13 +22,14 @@ import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";
 import { hostEngine, peersOf } from "../../../stacks/settings/hostNeeds.ts";
+import { nameOnHosts } from "../../../stacks/settings/names.ts";
 import { type OverlayLab, overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { HostSettings } from "../../../stacks/values/fields.ts";
 import { engineInfo, lacksClusterStores } from "../../hosts/engineInfo.ts";
 import { SETTINGS_FACTS } from "../../hosts/engineSettings.ts";
 import {
-  CERTIFICATE_FACTS,
+  certificateFacts,
   certificatesOf,
   judgeCertificates,
 } from "../../hosts/etcd/certificates.ts";
@@ -193,16 +193,17 @@ function memberScripts(
 ): FactScript[] {
   const cluster = clusterSettings(config);
   if (!cluster) return [];
-  const { supervisor, archive, metricsPort } = cluster;
+  const { supervisor, archive, clientPort, peerPort, metricsPort } = cluster;
+  const memberName = nameOnHosts(config, name);
   const member = checksOf(
     "member",
     "etcd/scripts/member.sh",
     `programs supervisor address owner ports $SOURCE${up ? "" : " data"}`,
     {
-      NAME: name,
+      NAME: memberName,
       ADDRESS: address,
-      CLIENT_PORT: String(PORTS.etcdClient),
-      PEER_PORT: String(PORTS.etcdPeer),
+      CLIENT_PORT: String(clientPort),
+      PEER_PORT: String(peerPort),
       METRICS_PORT: String(metricsPort ?? ""),
       TOKEN: "",
       OWNER: ownerOf(config.identity),
@@ -211,7 +212,7 @@ function memberScripts(
       ...limitOf(access),
     },
   );
-  return [member, CERTIFICATE_FACTS];
+  return [member, certificateFacts(memberName)];
 }
 
 /**
@@ -304,7 +305,7 @@ const fixesIn = (
     supervisor: `set dockernet:${lab}.supervisor: nohup`,
     address: ADDRESS_FIX,
     owner: "set dockernet:hosts to other hosts, or work in the environment that owns the member",
-    ports: "stop what listens on the port; for Debian's own etcd: systemctl disable --now etcd",
+    ports: `set a free port in dockernet:${lab}.clientPort, peerPort or metricsPort, or stop what listens on the port; for Debian's own etcd: systemctl disable --now etcd`,
     package: `set dockernet:${lab}.archive.version, for example to ${DEFAULT_VERSION}`,
     archive:
       `install what is missing, ` +

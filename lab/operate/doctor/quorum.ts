@@ -8,19 +8,24 @@ import {
   stepNameOf,
 } from "../../../components/internal/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
+import { type Standing, standingFacts, standingIn } from "../../hosts/etcd.ts";
 import { runOrDiagnoseSsh, type SshRefusal } from "./access.ts";
 
-const ASK = new URL("../../hosts/etcd/ask.sh", import.meta.url);
-
 /**
- * The state of a host's etcd member: `quorum` if the member has a quorum, `data` if it has data but
- * no quorum, `empty` if it has no data, and `unknown` if the probe gave no result. If the probe
- * could not be run over SSH, the value is the diagnosis of the SSH failure.
+ * The state of a host's etcd member. If the probe could not be run over SSH, the value is the
+ * diagnosis of the SSH failure.
  */
-export type MemberState = "quorum" | "data" | "empty" | "unknown" | SshRefusal;
+export type MemberState = Standing | SshRefusal;
 
-/** The state of each etcd member, by member name. */
+/** The state of each etcd member, by the name of the member's host. */
 export type MemberStates = ReadonlyMap<string, MemberState>;
+
+interface AskedMember {
+  readonly name: string;
+  /** The name of the member's host. */
+  readonly on: string;
+  readonly access: HostAccess;
+}
 
 /**
  * True if the Pulumi state records that the etcd cluster once reached a quorum. If the first `up`
@@ -33,33 +38,29 @@ export const hasHadQuorum = (state: readonly Pick<StoredResource, "urn">[]): boo
  * Reads the state of the etcd member on each host. The probe avoids the Docker engines, because an
  * engine hangs while its cluster store has no quorum.
  */
-export const memberStatesOf = async (
-  hosts: readonly (readonly [name: string, access: HostAccess])[],
-): Promise<MemberStates> =>
+export const memberStatesOf = async (members: readonly AskedMember[]): Promise<MemberStates> =>
   new Map(
     await Promise.all(
-      hosts.map(async ([name, access]) => [name, await memberStateOf(name, access)] as const),
+      members.map(async (member) => [member.on, await memberStateOf(member)] as const),
     ),
   );
 
 export const membersInState = (memberStates: MemberStates, wanted: MemberState): string[] =>
   [...memberStates].filter(([, memberState]) => memberState === wanted).map(([name]) => name);
 
-async function memberStateOf(name: string, access: HostAccess): Promise<MemberState> {
-  const script = shellScript([{ script: ASK, variables: { NAME: name }, call: "standing" }]);
-  const entered = await runOrDiagnoseSsh(access, script);
-  if ("refused" in entered) return entered;
-  const said = readFacts(entered.printed).get("standing");
-  return said === "quorum" || said === "data" || said === "empty" ? said : "unknown";
+async function memberStateOf({ name, access }: AskedMember): Promise<MemberState> {
+  const entered = await runOrDiagnoseSsh(access, shellScript([standingFacts(name)]));
+  return "refused" in entered ? entered : standingIn(readFacts(entered.printed));
 }
 
 /**
  * Returns a problem if the etcd cluster has lost its quorum. Returns undefined if any member has a
- * quorum, or if no reachable member has data.
+ * quorum or may have a quorum, or if no reachable member has data.
  */
 export function judgeQuorum(environment: string, memberStates: MemberStates): Finding | undefined {
   const [survivor] = membersInState(memberStates, "data");
   if (membersInState(memberStates, "quorum").length > 0 || survivor === undefined) return undefined;
+  if (membersInState(memberStates, "unknown").length > 0) return undefined;
   const reasons: string[] = [];
   for (const [name, memberState] of memberStates) {
     if (memberState === "empty") reasons.push(`${name} has no data`);

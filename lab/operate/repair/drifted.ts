@@ -64,7 +64,7 @@ export async function driftSteps(
 async function stoppedMembers({ environment, outputs }: EnvironmentContext): Promise<string[]> {
   const perMember = memberSessions(environment, outputs).map(async (member) => {
     const { name, session } = member;
-    const room = (await etcdStopped(session)) && (await readEtcdStorage(session, name, [member]));
+    const room = (await etcdStopped(member)) && (await readEtcdStorage(session, name, [member]));
     return room && etcdStorageProblems(room).length === 0 ? name : [];
   });
   return (await Promise.all(perMember)).flat();

@@ -6,7 +6,7 @@ import type { OperatedCluster } from "../../etcd/cluster.ts";
 import { quotaSteps, readVerdict } from "../../etcd/repairs.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { etcdStorageProblems, needsChoice, readEtcdStorage } from "../../hosts/etcd/room.ts";
-import { etcdHealthy } from "../../hosts/etcd.ts";
+import { hasQuorum } from "../../hosts/etcd.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
@@ -23,7 +23,7 @@ export const backupsFolder = (environment: string): string =>
 /** Returns an environment's etcd cluster. Throws a LabError if the environment has none. */
 export function clusterOfLab(environment: string, outputs: Outputs): OperatedCluster {
   const members = memberSessions(environment, outputs).map((member) => {
-    const shell = shellOn(hostNamed(outputs.hosts, member.name));
+    const shell = shellOn(hostNamed(outputs.hosts, member.on));
     return { ...member, prepareShell: async () => ({ shell, removeKeys() {} }) };
   });
   if (members.length === 0)
@@ -67,7 +67,7 @@ export async function etcdQuotaSteps(environment: string, outputs: Outputs): Pro
 export async function damagedMembers(members: readonly Member[]): Promise<string[]> {
   const perMember = members.map(async (member) => {
     const { name, session } = member;
-    if (await etcdHealthy(session)) return "healthy";
+    if (await hasQuorum(member)) return "healthy";
     const room = await readEtcdStorage(session, name, [member]);
     // A full disk also makes etcd report errors, so damaged data must be the only storage problem.
     const ids = room?.data === "whole" ? etcdStorageProblems(room).map(({ id }) => id) : [];
@@ -83,12 +83,12 @@ export async function divergence(
   environment: string,
   members: readonly Member[],
 ): Promise<Finding | undefined> {
-  for (const { name, session } of members) {
+  for (const { name, on, session } of members) {
     const room = await readEtcdStorage(session, name, members);
     const found = room?.verdict.find(needsChoice);
     if (!found) continue;
     const fix = `choose the member whose data goes on: npx lab recover ${environment} --from MEMBER`;
-    return problem(found.id, `etcd on ${name}: ${found.what}`, fix);
+    return problem(found.id, `etcd on ${on}: ${found.what}`, fix);
   }
   return undefined;
 }
@@ -102,10 +102,12 @@ export async function lostQuorum(
   environment: string,
   outputs: Outputs,
 ): Promise<Finding | undefined> {
-  const healthy = await Promise.all(
-    memberSessions(environment, outputs).map(({ session }) => etcdHealthy(session)),
-  );
+  const healthy = await Promise.all(memberSessions(environment, outputs).map(hasQuorum));
   if (healthy.length === 0 || healthy.includes(true)) return undefined;
+  if (healthy.includes(undefined)) {
+    const what = "etcd's quorum cannot be read, so nothing that uses etcd is recreated";
+    return problem("etcd-quorum", what, `npx lab explain ${environment} 9.3 says why`);
+  }
   const fix =
     `npx lab explain ${environment} 9.3 says why; after a loss of data, ` +
     `npx lab recover ${environment} --from MEMBER, or npx lab restore ${environment}`;

@@ -4,6 +4,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
 import { step } from "../../recovery/step.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
+import { memberNamed } from "../../verify/findings/host.ts";
 import { judgeQuorum, memberStatesOf, membersInState } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
 import { pulumi } from "../state/pulumi.ts";
@@ -11,7 +12,11 @@ import { backUpBeforeRepair, divergence, memberSessions } from "./members.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
   memberStatesOf(
-    memberSessions(environment, outputs).map(({ name }) => [name, hostNamed(outputs.hosts, name)]),
+    memberSessions(environment, outputs).map(({ name, on }) => ({
+      name,
+      on,
+      access: hostNamed(outputs.hosts, on),
+    })),
   );
 
 /**
@@ -32,13 +37,14 @@ export async function quorumLossNeedingUser(
 }
 
 /**
- * Returns steps that back up the etcd member `survivor` and restart the cluster from that member's
- * data. Throws a LabError if the members are one healthy cluster, or if the member has no data.
+ * Returns steps that back up an etcd member and restart the cluster from that member's data. `from`
+ * names the member or its host. Throws a LabError if the members are or may be one healthy cluster,
+ * or if the member has no data.
  */
 export async function survivorSteps(
   environment: string,
   outputs: Outputs,
-  survivor: string,
+  from: string,
 ): Promise<Finding[]> {
   const memberStates = await askMembers(environment, outputs);
   if (memberStates.size === 0) throw new LabError(`environment ${environment} has no etcd cluster`);
@@ -53,13 +59,21 @@ export async function survivorSteps(
     throw new LabError(
       `etcd has a quorum, so its other members can join it: npm start -- ${environment}`,
     );
+  const unread = membersInState(memberStates, "unknown");
+  if (unread.length > 0)
+    throw new LabError(
+      `--from: cannot tell whether etcd on ${unread.join(", ")} has a quorum, so nothing was changed; ` +
+        `npx lab explain ${environment} 9.3 says why`,
+    );
   const kept = [...withQuorum, ...withoutQuorum];
-  if (!kept.includes(survivor)) {
+  const member = memberNamed(memberSessions(environment, outputs), from);
+  if (!member || !kept.includes(member.on)) {
     const choice = kept.length > 0 ? `one of ${kept.join(", ")}` : "but no such member responds";
     throw new LabError(
-      `--from: expected a member that has its data, ${choice}; got ${JSON.stringify(survivor)}`,
+      `--from: expected a member that has its data, ${choice}; got ${JSON.stringify(from)}`,
     );
   }
+  const survivor = member.name;
   return [
     step({
       id: "etcd-backup",

@@ -1,6 +1,7 @@
 import { type ShellWords, sh as shell, withoutPrefix } from "../../../components/internal/index.ts";
 import { LabError } from "../../hosts/errors.ts";
 import { environmentOwnerMark } from "../../verify/declared/ours.ts";
+import { memberNodeOf } from "../../verify/declared/outputs.ts";
 import type { EnvironmentContext } from "../../verify/findings/context.ts";
 import { inspectOwnedObject, type OwnedObject } from "./objects.ts";
 
@@ -219,7 +220,9 @@ export const memberStopped =
   (base: string): FaultPlanner =>
   async (context) => {
     const { on } = (await inspectOwnedObject(context, base)).host;
-    const unit = `dockernet-etcd-${on}.service`;
+    const member = memberNodeOf(context.outputs.topology, on);
+    if (!member) throw new LabError(`${on} has no etcd member`);
+    const unit = `dockernet-etcd-${member.name}.service`;
     const isOurs = sh`grep -Fqsx ${`# Owner: ${environmentOwnerMark(context.environment)}`} ${`/etc/systemd/system/${unit}`}`;
     const ifOurs = (command: string) => `if ${isOurs}; then ${command}; fi`;
     return {

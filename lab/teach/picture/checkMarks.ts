@@ -7,6 +7,7 @@ import { participantsOf } from "../../verify/checks/kinds.ts";
 import type { ParticipantFields } from "../../verify/checks/participants.ts";
 import type { CheckResult } from "../../verify/checks/verify.ts";
 import { identityOf } from "../../verify/declared/ours.ts";
+import { memberNodeOf } from "../../verify/declared/outputs.ts";
 import { pathBetween } from "../../verify/topology/paths.ts";
 import { linkId, type ModelCheck } from "./model.ts";
 
@@ -33,7 +34,7 @@ export function toModelChecks(
  */
 function testedNodeIds(
   check: Check,
-  { node, host, published, end }: ReturnType<typeof nodeFinder>,
+  { node, host, member, published, end }: ReturnType<typeof nodeFinder>,
 ): (string | undefined)[] {
   const { from, to, at = from, port } = check as ParticipantFields & { readonly port?: number };
   if (to) {
@@ -43,15 +44,17 @@ function testedNodeIds(
     return [sender, publishedPort ?? end(to)];
   }
   if (at) return [end(at)];
-  if (check.kind === "store") return [host(check.on), node("member", check.on, check.on)];
+  if (check.kind === "store") return [host(check.on), member(check.on)];
   const participants = participantsOf(check);
   const objects = participants.filter(({ kind }) => kind !== "host");
   return objects.length > 0
     ? objects.map(({ kind, name, on }) => node(kind, name, on))
-    : participants.map(({ name }) => node("member", name, name) ?? host(name));
+    : participants.map(({ name }) => member(name) ?? host(name));
 }
 
-function nodeFinder(environment: string, { nodes, links }: Topology) {
+function nodeFinder(environment: string, topology: Topology) {
+  const { nodes, links } = topology;
+  const member = (on: string) => memberNodeOf(topology, on)?.id;
   const node = (kind: TopologyNode["kind"], name: string, on?: string) =>
     nodes.find((each) => each.kind === kind && each.name === name && each.in === hostId(on))?.id;
   /** Returns the node id of the host named `on`, or of the workstation if no name is given. */
@@ -90,7 +93,7 @@ function nodeFinder(environment: string, { nodes, links }: Topology) {
     if ("gateway" in place) return node("network", place.gateway, place.on);
     return addressOwner(place.address);
   };
-  return { node, host, published, end };
+  return { node, host, member, published, end };
 }
 
 /**

@@ -49,8 +49,8 @@ const withoutEmpty = (
 const observedMembers = new WeakMap<HostSession, ReturnType<typeof etcdMember>>();
 
 /** Asks a host's etcd member once, so that the member's box and the member's links agree. */
-function memberOn({ session }: ObservedHost): ReturnType<typeof etcdMember> {
-  const member = observedMembers.get(session) ?? etcdMember(session);
+function memberOn({ session }: ObservedHost, name: string): ReturnType<typeof etcdMember> {
+  const member = observedMembers.get(session) ?? etcdMember({ name, session });
   observedMembers.set(session, member);
   return member;
 }
@@ -78,8 +78,10 @@ async function observedNode({ node, host }: NodeOnHost): Promise<LiveObservation
   if (!host) return UNKNOWN;
   if (kind === "port") return inspectPort(host, node);
   if (kind === "member") {
-    const member = await memberOn(host);
-    return { state: stateOf(member?.healthy === true), live: withoutEmpty({ role: member?.role }) };
+    const member = await memberOn(host, name);
+    const isUnknown = member !== undefined && member.healthy === undefined;
+    const state = isUnknown ? "unknown" : stateOf(member?.healthy === true);
+    return { state, live: withoutEmpty({ role: member?.role }) };
   }
   if (await isCompletedTask({ node, host })) return { state: "up", live: { status: "completed" } };
   if (facts.keeper !== undefined)
@@ -174,7 +176,10 @@ async function observedLink(
   }
   if (kind === "vxlan") return inspectTunnel(from.node.name, host, far);
   if (kind === "peer") {
-    const members = await Promise.all([host, far].map(memberOn));
+    const members = await Promise.all([
+      memberOn(host, from.node.name),
+      memberOn(far, to.node.name),
+    ]);
     return { state: stateOf(members.every((member) => member !== undefined)), live: {} };
   }
   const isPort = kind === "publish";

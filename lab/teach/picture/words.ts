@@ -11,7 +11,7 @@ export interface NodeLabel {
 export function nodeLabelOf(node: ModelNode, model: Model): NodeLabel {
   const ends = model.links.flatMap((link) => interfaceLines(link, node.id));
   return {
-    // An etcd member has the same name as its host, so label the member "etcd" instead.
+    // The name of an etcd member mostly repeats the name of its host, so the label is "etcd".
     name: node.kind === "member" ? "etcd" : node.name,
     lines: [...detailLines(node), ...ends, ...faultLinesOf(node), ...symptomOf(node)].filter(
       (line) => line !== "",

@@ -38,6 +38,13 @@ export const usesOnlyRemoteHosts = ({
 export const hostNodeOf = ({ nodes }: Topology, on: string | undefined): TopologyNode | undefined =>
   nodes.find(({ id }) => id === hostId(on));
 
+/** Returns the environment's etcd member on a host, or undefined if the host has none. */
+export const memberNodeOf = (
+  { nodes }: Topology,
+  on: string | undefined,
+): TopologyNode | undefined =>
+  nodes.find((node) => node.kind === "member" && node.in === hostId(on));
+
 /** True for a container or a VM that stands in for a host. */
 export function isPracticeNode(topology: Topology, on: string | undefined): boolean {
   const node = hostNodeOf(topology, on);

@@ -18,7 +18,7 @@ import {
 } from "../../hosts/engineSettings.ts";
 import { hostCertificates, judgeCertificates } from "../../hosts/etcd/certificates.ts";
 import { etcdStorageProblems, readEtcdStorage } from "../../hosts/etcd/room.ts";
-import { etcdHealthy, etcdStopped, etcdVersion, storedNetwork } from "../../hosts/etcd.ts";
+import { etcdStopped, etcdVersion, hasQuorum, storedNetwork } from "../../hosts/etcd.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import { hasStore } from "../declared/outputs.ts";
 import {
@@ -104,7 +104,7 @@ export async function memberFaults(
   const unreached = await reachFaults(host);
   if (unreached.length > 0) return unreached;
   const room = await readEtcdStorage(session, member.name, members);
-  const answers = await Promise.all(members.map((each) => etcdVersion(session, each.client)));
+  const answers = await Promise.all(members.map((each) => etcdVersion(member, each.client)));
   const silent = members.filter((_, index) => answers[index] === undefined);
   const fixes = storageFixes(
     context.environment,
@@ -123,7 +123,7 @@ export async function memberFaults(
     silent.map((each) => stoppedFaults(context, environmentHost(context, each.on), each.name)),
   );
   const certificates = judgeCertificates(
-    (await hostCertificates(session)) ?? [],
+    (await hostCertificates(member)) ?? [],
     addressOf(member.client),
   );
   const store = hasStore(context.outputs, name) ? await clusterStore(session) : undefined;
@@ -132,12 +132,15 @@ export async function memberFaults(
   for (const finding of certificates) {
     if (finding.level === "problem") faults.push({ ...finding, what: `${name}: ${finding.what}` });
   }
-  if (!(await etcdHealthy(session))) {
+  const quorum = await hasQuorum(member);
+  if (quorum === undefined)
+    faults.push(skipped("unseen", `cannot tell whether the member ${member.name} has a quorum`));
+  if (quorum === false) {
     const counts = describeQuorumCounts(members.length, members.length - silent.length);
     const fact = `the member ${member.name} has no quorum: ${counts}`;
     const advice =
       "If the other members have lost their data for good, " +
-      `run npx lab recover ${context.environment} --from ${member.name}`;
+      `run npx lab recover ${context.environment} --from ${member.on}`;
     // A forced recovery can lose writes, and members that answer have their data.
     const what = silent.length > 0 ? `${fact}. ${advice}` : fact;
     faults.push(problem("etcd-quorum", what));
@@ -158,7 +161,7 @@ async function stoppedFaults(
   { session, name }: EnvironmentHost,
   member: string,
 ): Promise<Finding[]> {
-  if (!(await etcdStopped(session))) return [];
+  if (!(await etcdStopped({ name: member, session }))) return [];
   const unit = `dockernet-etcd-${member}`;
   const hasUnit = (await session.readOrUndefined(["systemctl", "cat", unit])) !== undefined;
   const fix = hasUnit ? runOn(name, sh`systemctl start ${unit}`) : upWithRefreshCommand(context);
@@ -191,7 +194,7 @@ function lostDataFix(
   const restore = markAsPlaced(sh`npx lab restore ${environment}`);
   return survivor
     ? markAsPlaced(
-        sh`npx lab recover ${environment} --from ${survivor.name}, or from a backup: ${restore}`,
+        sh`npx lab recover ${environment} --from ${survivor.on}, or from a backup: ${restore}`,
       )
     : restore;
 }
@@ -220,14 +223,16 @@ const storageFixes = (
  * unhealthy etcd is ignored, because `memberFaults` reports that.
  */
 export async function storedFaults(
-  { environment }: EnvironmentContext,
-  { session, name }: EnvironmentHost,
+  context: EnvironmentContext,
+  { session, name, on }: EnvironmentHost,
   network: string,
 ): Promise<Finding[]> {
+  const { environment } = context;
+  const member = memberOn(context, on);
   const known = (await session.networks().catch(() => undefined))?.get(network);
-  if (!known || !(await etcdHealthy(session))) return [];
+  if (!known || !member || !(await hasQuorum(member))) return [];
   const isStored = await ignoreProbeError(
-    storedNetwork(session, known.id).then((stored) => stored?.id === known.id),
+    storedNetwork(member, known.id).then((stored) => stored?.id === known.id),
   );
   if (isStored === undefined)
     return [skipped("unseen", `could not read the network ${network} from etcd on ${name}`)];
@@ -243,11 +248,19 @@ export const membersOf = (context: EnvironmentContext) =>
     .filter(({ kind }) => kind === "member")
     .map(({ id, name, facts }) => ({
       name,
-      on: hostOf(id),
+      on: hostOf(id) ?? name,
       client: facts.client ?? "",
       peer: facts.peer ?? "",
       session: environmentHost(context, hostOf(id)).session,
     }));
+
+/** Returns the environment's etcd member on a host, or undefined if the host has none. */
+export const memberOn = (context: EnvironmentContext, on: string | undefined): Member | undefined =>
+  membersOf(context).find((member) => member.on === on);
+
+/** Returns the member that a user has named, by the member's name or by the name of its host. */
+export const memberNamed = (members: readonly Member[], given: string): Member | undefined =>
+  members.find(({ name }) => name === given) ?? members.find(({ on }) => on === given);
 
 export function describeQuorumCounts(size: number, answering: number): string {
   const tolerated = failureTolerance(size);

@@ -1,4 +1,4 @@
-import { HOST_PORTS, isClusterLab, peerFaults } from "../../../components/host/index.ts";
+import { hostPortsOf, isClusterLab, peerFaults } from "../../../components/host/index.ts";
 import {
   distinctFindings,
   type Finding,
@@ -7,12 +7,13 @@ import {
   sh,
   withHostInFixes,
 } from "../../../components/internal/index.ts";
+import { portOf } from "../../hosts/etcd.ts";
 import { listeners } from "../../hosts/listeners.ts";
 import { netnsExecOfProcess } from "../../hosts/netnsExec.ts";
 import { hasAddress, observe } from "../../hosts/observe.ts";
 import { ignoreProbeError, ProbeError } from "../../hosts/probeError.ts";
 import type { ObservedHost } from "../../hosts/session.ts";
-import { hostNodeOf } from "../declared/outputs.ts";
+import { hostNodeOf, memberNodeOf } from "../declared/outputs.ts";
 import type { EnvironmentContext } from "./context.ts";
 import { findingsOrSkipped } from "./unseen.ts";
 
@@ -63,7 +64,9 @@ export async function hostPortFaults(
     if (!firewall) return [];
     const device = (await seen.interfaces()).find((each) => hasAddress(each, own))?.name;
     const peers = members.map((each) => each.own).filter((each) => each !== own);
-    const ports = Object.keys(HOST_PORTS[lab]);
+    const { client, peer: peerUrl } = memberNodeOf(outputs.topology, on)?.facts ?? {};
+    const etcdPorts = { clientPort: portOf(client), peerPort: portOf(peerUrl) };
+    const ports = Object.keys(hostPortsOf(lab, etcdPorts));
     const faults = peers.flatMap((peer) =>
       ports.flatMap((port) => peerFaults(firewall, { own, device, peer, port })),
     );

@@ -1,7 +1,7 @@
 import { hostId, ownerOf, stackLabels } from "../../../components/internal/index.ts";
 import { type Container, containersWithLabels } from "../../hosts/containers.ts";
 import { clusterStore, engineVersion, lacksEngine } from "../../hosts/engineInfo.ts";
-import { etcdMember, storeKeys } from "../../hosts/etcd.ts";
+import { etcdMember, type NamedMember, storeKeys } from "../../hosts/etcd.ts";
 import type { Interface } from "../../hosts/interfaces.ts";
 import { filterByLabels, labelFilters } from "../../hosts/labels.ts";
 import { type HostMachine, machineNames, machinesOf } from "../../hosts/machines.ts";
@@ -13,7 +13,7 @@ import { ProbeError } from "../../hosts/probeError.ts";
 import type { HostSession, ObservedHost } from "../../hosts/session.ts";
 import { swarmRole } from "../../hosts/swarm.ts";
 import { identityOf } from "../declared/ours.ts";
-import { type Outputs, usesOnlyRemoteHosts } from "../declared/outputs.ts";
+import { memberNodeOf, type Outputs, usesOnlyRemoteHosts } from "../declared/outputs.ts";
 import {
   isListed,
   markedNamespaces,
@@ -42,10 +42,10 @@ export interface InspectedHost {
   readonly store: string;
   /**
    * The etcd member on the host, or undefined if no member responds. `healthy` is true if the
-   * member's cluster has a quorum.
+   * member has a quorum, and undefined if the host cannot tell.
    */
   readonly member:
-    | { readonly name: string; readonly role: string; readonly healthy: boolean }
+    | { readonly name: string; readonly role: string; readonly healthy: boolean | undefined }
     | undefined;
   /** The environment's networks on the host. `count` is the number of connected containers. */
   readonly networks: readonly (Network & {
@@ -122,7 +122,9 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
   const expected = topology.nodes.filter(
     ({ lab, in: inside }) => lab !== undefined && inside === hostId(on),
   );
-  if (await lacksEngine(session)) return withoutEngine(environment, host, expected);
+  const memberNode = memberNodeOf(topology, on);
+  const declaredMember = memberNode && { name: memberNode.name, session };
+  if (await lacksEngine(session)) return withoutEngine(environment, host, expected, declaredMember);
   const [containers, allNetworks] = await Promise.all([session.containers(), session.networks()]);
   const [engine, store, role, volumes, namespaces, member, machines] = await Promise.all([
     engineVersion(session),
@@ -130,11 +132,11 @@ async function objectsOn(environment: string, { topology }: Outputs, host: Obser
     swarmRole(session),
     volumesOf(session, labels),
     namespacesOf(environment, host, expected),
-    on === undefined ? undefined : etcdMember(session),
+    declaredMember && etcdMember(declaredMember),
     on === undefined ? machinesOf(session, ownerOf(identity), machineNames(topology)) : [],
   ]);
   // Do not read keys from an etcd member that does not respond. The member is reported as missing.
-  const keys = member ? await storeKeys(session) : [];
+  const keys = declaredMember && member ? await storeKeys(declaredMember) : [];
   const own = containersWithLabels(containers, labels).map(
     ({ details: _, ...container }) => container,
   );
@@ -177,9 +179,10 @@ async function withoutEngine(
   environment: string,
   host: ObservedHost,
   expected: readonly NamedObject[],
+  declaredMember: NamedMember | undefined,
 ) {
   const [member, namespaces] = await Promise.all([
-    etcdMember(host.session),
+    declaredMember && etcdMember(declaredMember),
     namespacesOf(environment, host, expected),
   ]);
   const exists = ({ kind, name }: NamedObject) =>

@@ -90,7 +90,7 @@ export function etcdOnVms(vms: readonly string[], etcdOn: Release) {
     /** Runs the command that a refusal suggests for root on a host. */
     follow(refusal: string, before = "") {
       const [, vm = "", command = ""] =
-        /As root on (\w+): (.*)/.exec(refusal) ?? assert.fail(refusal);
+        /As root on the host of (\w+): (.*)/.exec(refusal) ?? assert.fail(refusal);
       return on(vm, `${before}\n${command}`);
     },
   };

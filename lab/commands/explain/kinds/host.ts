@@ -7,7 +7,7 @@ import { observe } from "../../../hosts/observe.ts";
 import { routesOf } from "../../../hosts/routes.ts";
 import { swarmRole } from "../../../hosts/swarm.ts";
 import type { EnvironmentContext, EnvironmentHost } from "../../../verify/findings/context.ts";
-import { hostFaults, memberFaults } from "../../../verify/findings/host.ts";
+import { hostFaults, memberFaults, memberOn } from "../../../verify/findings/host.ts";
 import { withTrafficFaults } from "../../../verify/findings/traffic.ts";
 import { labelled } from "../../terminal/table.ts";
 import type { Finder } from "../finder.ts";
@@ -39,12 +39,13 @@ async function explainHost(
     ...(await memberFaults(context, host)),
   ]);
   const seen = observe(session);
+  const declaredMember = memberOn(context, on);
   const [engine, store, role, member, routes, containers, interfaces, networks] = await Promise.all(
     [
       engineVersion(session),
       clusterStore(session),
       swarmRole(session),
-      on === undefined ? undefined : etcdSelf(session),
+      declaredMember && etcdSelf(declaredMember),
       routesOf(session),
       seen.containers(),
       seen.interfaces(),

@@ -8,8 +8,8 @@ export default checkKind("certificates", {
   mayBe:
     "certificates that were not renewed in time or belong to another cluster, " +
     "or a host whose address has changed",
-  async probe({ on, address }, sessions) {
-    const found = await hostCertificates(sessions(on));
+  async probe({ on, member: name = on, address }, sessions) {
+    const found = await hostCertificates({ name, session: sessions(on) });
     if (!found) return { passed: false, actual: `${on} does not answer` };
     if (found.length === 0) return { passed: false, actual: `etcd on ${on} has no certificate` };
     const findings = judgeCertificates(found, address);

@@ -6,9 +6,13 @@ export default checkKind("versions", {
     "each host's etcd is asked for its version: " +
     "all versions must be equal, and between 3.3 and 3.5",
   mayBe: "a stopped etcd member, or an upgrade on only one host",
-  async probe({ hosts }, sessions) {
+  async probe({ hosts, memberNames }, sessions) {
+    const memberOn = (host: string) => ({
+      name: memberNames?.[host] ?? host,
+      session: sessions(host),
+    });
     const found = await Promise.all(
-      hosts.map(async (host) => (await etcdVersion(sessions(host))) ?? `none on ${host}`),
+      hosts.map(async (host) => (await etcdVersion(memberOn(host))) ?? `none on ${host}`),
     );
     const distinct = [...new Set(found)];
     const passed = distinct.length === 1 && /^3\.[345]\./.test(distinct[0] ?? "");

@@ -87,9 +87,9 @@ describe("the condition of an etcd member's data", () => {
       const drift = run("drifted() { exit 7; }; holds_data").status;
       assert.equal(drift, condition === "whole" ? 0 : 7);
       const ask = script("lab/hosts/etcd/ask.sh");
-      const standing = run("ask_member() { false; }; standing", ask).stdout.trim();
+      const standing = run("print_own_quorum() { echo no; }; standing", ask).stdout.trim();
       const expected = condition === "gone" ? "standing empty" : "standing data";
-      assert.equal(standing, isRefused ? "" : expected);
+      assert.equal(standing, isRefused ? "standing damaged" : expected);
     });
   }
 

@@ -67,13 +67,13 @@ describe("an etcd member", () => {
       members,
     } as Extract<Check, { kind: "quorum" }>;
     const answers: readonly (readonly [end: string, answer: object])[] = [
-      ["/v2/keys/?quorum=true", { action: "get" }],
-      ["/v2/members", { members: [{ name: "a", clientURLs: [URL_1] }] }],
+      ["/v2/members", { members: [{ name: "a", clientURLs: [URL_1], peerURLs: [] }] }],
       ["/version", { etcdserver: "3.3.27" }],
     ];
     const passed = async (room: string) => {
       const session = openSession("a", async (command) => {
         if (command.some((word) => word.endsWith("\nroom"))) return room;
+        if (command.some((word) => word.includes("\nstanding\n"))) return "standing quorum";
         const found = answers.find(([end]) => command.at(-1)?.endsWith(end));
         return found ? JSON.stringify(found[1]) : Promise.reject(new Error("no answer"));
       });

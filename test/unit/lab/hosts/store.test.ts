@@ -1,29 +1,30 @@
 import assert from "node:assert/strict";
 import {
   describeStoreKey,
-  etcdHealthy,
   etcdMembers,
   etcdSelf,
   etcdVersion,
+  hasQuorum,
   storedNetwork,
   storeKeys,
 } from "../../../../lab/hosts/etcd.ts";
 import { openSession } from "../../../../lab/hosts/sessions.ts";
 
-/** Returns a fake host on which curl returns `answers` by URL path and fails for other paths. */
-const answering = (answers: Readonly<Record<string, unknown>>) =>
-  openSession("node", (command) => {
+/** Returns a fake member on whose host curl returns `answers` by URL path and fails for other paths. */
+const answering = (answers: Readonly<Record<string, unknown>>) => ({
+  name: "a",
+  session: openSession("node", (command) => {
     const path = command.at(-1)?.replace(/^http:\/\/[^/]+/, "") ?? "";
     return path in answers
       ? Promise.resolve(JSON.stringify(answers[path]))
       : Promise.reject(new Error("refused"));
-  });
+  }),
+});
 const NETWORK = "/docker/network/v1.0/network/abc";
 
 describe("querying the etcd member on a host", () => {
   const node = answering({
     "/version": { etcdserver: "3.4.23", etcdcluster: "3.4.0" },
-    "/v2/keys/?quorum=true": { action: "get", node: { dir: true } },
     "/v2/members": {
       members: [
         { id: "2", name: "b", peerURLs: [], clientURLs: ["http://10.0.0.2:2379"] },
@@ -53,9 +54,8 @@ describe("querying the etcd member on a host", () => {
     },
   });
 
-  it("returns the version, health, role, member list and stored networks", async () => {
+  it("returns the version, role, member list and stored networks", async () => {
     assert.equal(await etcdVersion(node), "3.4.23");
-    assert.equal(await etcdHealthy(node), true);
     assert.deepEqual(await etcdSelf(node), { name: "a", role: "leader" });
     assert.deepEqual(
       (await etcdMembers(node))?.map(({ name }) => name),
@@ -74,22 +74,16 @@ describe("querying the etcd member on a host", () => {
     assert.equal(describeStoreKey("/mine"), "not the engine's");
   });
 
-  it("reports unhealthy without a quorum, and no data if etcd does not respond", async () => {
-    assert.equal(
-      await etcdHealthy(
-        answering({ "/v2/keys/?quorum=true": { errorCode: 300, message: "Raft Internal Error" } }),
-      ),
-      false,
-    );
+  it("returns no data, and no verdict on the quorum, if the host does not respond", async () => {
     const silent = answering({});
     assert.deepEqual(
       [
         await etcdVersion(silent),
-        await etcdHealthy(silent),
+        await hasQuorum(silent),
         await etcdSelf(silent),
         await etcdMembers(silent),
       ],
-      [undefined, false, undefined, undefined],
+      [undefined, undefined, undefined, undefined],
     );
     await assert.rejects(storeKeys(silent));
     await assert.rejects(storedNetwork(silent, "abc"));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { HOST_PORTS } from "../../../../components/host/path/hostPorts.ts";
+import { hostPortsOf } from "../../../../components/host/path/hostPorts.ts";
 import { readFacts } from "../../../../components/internal/shell/facts.ts";
 import { type Finding, problem } from "../../../../components/internal/util/finding.ts";
 import { hasProblem, report } from "../../../../lab/commands/terminal/findings.ts";
@@ -575,7 +575,7 @@ describe("the individual checks of lab doctor", () => {
       peerJudged(mtu, seen, to).findings;
     const peerJudged = (mtu: number, seen: readonly string[], to = other) => {
       const needs = {
-        ports: HOST_PORTS.overlay,
+        ports: hostPortsOf("overlay", { clientPort: 2379, peerPort: 2380 }),
         overlay: { lab: "overlay", mtu: Math.min(mtu, 1500) },
       };
       return judgePeer(

@@ -62,7 +62,7 @@ describe("a check whose probe hangs or fails", function () {
       program("pidof", pidof);
       return processKind.probe(check, () => hostSessions()(undefined));
     };
-    assert.equal((await probed(`echo ${process.pid}`)).passed, true);
+    assert.equal((await probed(`echo ${process.pid}`)).passed, false);
     assert.equal((await probed("exit 1")).passed, false);
     await assert.rejects(probed("exit 127"), ProbeError);
   });

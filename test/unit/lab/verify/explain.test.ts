@@ -239,17 +239,17 @@ describe("an etcd member that is not running", () => {
   /**
    * Returns the suggested fixes for the stopped member a. `answering` names the members that
    * respond, `data` is the output of the `room` script on a's host, and `works` names the programs
-   * that succeed on that host.
+   * and functions that succeed on that host.
    */
   const fix = async (
     answering: readonly string[],
     data: string,
-    works = ["pidof", "systemctl"],
+    works = ["arguments", "systemctl"],
   ) => {
     const session = openSession("a", async (command) => {
       if (
         command[0] === "true" ||
-        works.some((name) => command.some((word) => word.startsWith(name)))
+        works.some((name) => command.some((word) => word.split("\n").at(-1) === name))
       )
         return "";
       if (command.some((word) => word.endsWith("\nroom"))) return data;
@@ -272,7 +272,7 @@ describe("an etcd member that is not running", () => {
   };
 
   it("is announced to join anew only if its data is corrupt and a quorum remains", async () => {
-    const healthy = '{"action":"get"}';
+    const healthy = "standing quorum";
     const planned = async (...answers: (string | undefined)[]) => {
       const members = answers.map((said, index) => {
         const session = openSession("a", async (command) => {
@@ -281,7 +281,7 @@ describe("an etcd member that is not running", () => {
           if (said === undefined || isRoom === (said === healthy)) throw new Error("no answer");
           return said;
         });
-        return { name: names[index] ?? "", on: undefined, client: "", peer: "", session };
+        return { name: names[index] ?? "", on: "a", client: "", peer: "", session };
       });
       return damagedMembers(members);
     };
@@ -297,7 +297,7 @@ describe("an etcd member that is not running", () => {
   });
   it("gets a fix that starts it again if its data is intact", async () => {
     assert.deepEqual(await fix(["b", "c"], ""), ["on a: systemctl start dockernet-etcd-a"]);
-    assert.deepEqual(await fix(["b", "c"], "", ["pidof"]), ["npx pulumi up -s mine --refresh"]);
+    assert.deepEqual(await fix(["b", "c"], "", ["arguments"]), ["npx pulumi up -s mine --refresh"]);
   });
   it("gets no systemctl fix if its host could not list the running processes", async () => {
     assert.deepEqual(
