@@ -1,7 +1,7 @@
 import { refusal } from "../../internal/pulumi/sdk.ts";
 import { valuesAfter } from "../../internal/shell/facts.ts";
 import { digest } from "../../internal/util/digest.ts";
-import { clientUrl, type MemberIdentity, memberLine } from "../args/settings.ts";
+import { clientUrl, type MemberIdentity, memberLine, peerUrl } from "../args/settings.ts";
 
 export interface RosterMember extends MemberIdentity {
   /** The host's `disk`, or else the serial of the host's VM, or else the host's address. */
@@ -131,10 +131,18 @@ function survivor(last: LastRoster, members: readonly RosterMember[]): string | 
   return `${first.memberName} ${LOSS_PREFIX}${incident}`;
 }
 
-const formerMembers = (last: Roster, members: readonly RosterMember[]): RosterMember[] =>
-  [...last.members, ...last.former]
-    .filter((old) => !inPlaceOf(old, members))
-    .slice(0, MAX_FORMER_MEMBERS);
+/**
+ * A member whose peer port changes is listed with its old URLs too, because the member answers at
+ * the old port until its turn to restart.
+ */
+function formerMembers(last: Roster, members: readonly RosterMember[]): RosterMember[] {
+  const hasSameUrls = (old: RosterMember): boolean => {
+    const successor = inPlaceOf(old, members);
+    return successor !== undefined && peerUrl(successor) === peerUrl(old);
+  };
+  const recorded = [...last.members, ...last.former];
+  return recorded.filter((old) => !hasSameUrls(old)).slice(0, MAX_FORMER_MEMBERS);
+}
 
 /** Returns the member that the user has chosen with `continueFrom`, unless a loss has followed. */
 export function chosenMember({ continueFrom, recovery }: Roster): string {

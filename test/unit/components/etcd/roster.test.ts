@@ -153,6 +153,13 @@ describe("the roster of an etcd cluster", () => {
     ]);
   });
 
+  it("records the old URLs of members whose peer port alone changes", () => {
+    const moved = both.map((each) => ({ ...each, peerPort: 2480 }));
+    const text = roster(moved, roster(both));
+    assert.deepEqual(decisions(text), { exists: "yes", recovery: "", former: both });
+    assert.deepEqual(decisions(roster(moved, text)), decisions(text));
+  });
+
   it("remembers the latest 20 former members", () => {
     let text = "";
     for (let number = 2; number <= 30; number += 1)
