@@ -1,8 +1,13 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { EtcdCluster } from "../../../components/index.ts";
 import { eventually, naming } from "../../support/assertions.ts";
+import { labCommand } from "../../support/environment/labCommand.ts";
 import { curl, etcdOnVms, PREVIEW, UP } from "../../support/etcd/onVms.ts";
-import { etcdctl } from "../../support/hosts/freshPair.ts";
+import { etcdctl, freshPair } from "../../support/hosts/freshPair.ts";
+import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { ETCD_VMS } from "../../support/vms/project.ts";
+import { scratchFolder } from "../../support/workshop.ts";
 
 describe("the verdict on an etcd pair in a user's program", function () {
   this.timeout(900_000);
@@ -88,5 +93,51 @@ describe("the verdict on an etcd pair in a user's program", function () {
     project().edit({ members: [] });
     await project().runs(UP);
     await project().leavesNothing();
+  });
+});
+
+describe("the lab etcd beside a program's cluster on the same hosts", function () {
+  this.timeout(900_000);
+  const pair = freshPair("trixie");
+  const { hosts, lab } = pair;
+
+  /** The members' names sort after those of the lab's members. */
+  async function neighborProgram(): Promise<void> {
+    const members = hosts().settings.map(({ name, address, user, hostKey, keyFile, sudo }) => {
+      const privateKey = readFileSync(keyFile, "utf8");
+      const connection = { host: address, user, hostKey, privateKey };
+      const host = { kind: "ssh", connection, sudo } as const;
+      return { memberName: `zz-${name}`, address, host, clientPort: 2479, peerPort: 2480 };
+    });
+    new EtcdCluster("neighbor", { members });
+  }
+
+  async function assertRecoveryIsRefused(from: string, reason: RegExp): Promise<void> {
+    const { code, stderr } = await labCommand(lab(), "recover", "--from", from, "--yes");
+    assert.equal(code, 2, stderr);
+    assert.match(stderr, reason);
+  }
+
+  it("passes verify and doctor, and refuses recover --from with a quorum and with a member that cannot be read", async () => {
+    pair.settle(["etcd"]);
+    await lab().stack.up();
+    const neighbor = await inlineStack("neighbor", "prod", scratchFolder());
+    await neighbor.up({ program: neighborProgram });
+    const member = `dockernet-${lab().name}-h1`;
+
+    for (const verb of ["verify", "doctor", "inspect"]) {
+      const { code, stdout, stderr } = await labCommand(lab(), verb);
+      assert.equal(code, 0, stdout + stderr);
+    }
+    for (const name of ["h1", member]) {
+      const { stdout } = await labCommand(lab(), "explain", `member:${name}`, "--json");
+      assert.deepEqual(JSON.parse(stdout).faults, []);
+      await assertRecoveryIsRefused(name, /has a quorum/);
+    }
+
+    const signal = (name: string) =>
+      hosts().on("h1", `systemctl kill --signal ${name} dockernet-etcd-${member}`);
+    await signal("STOP");
+    await assertRecoveryIsRefused("h2", /cannot tell .* h1/).finally(() => signal("CONT"));
   });
 });
