@@ -284,7 +284,13 @@ describe("the roster code and the roster script of earlier releases", () => {
         now.some(({ memberName, made }) => made && memberName === old.memberName),
     );
 
-  it("store the same text and warn in the same cases, unless a VM gets a new URL", function () {
+  /** The script forgot the old peer port of such a member, and so the port could not change. */
+  const hasNewPeerPort = (members: readonly RosterMember[]) =>
+    members.some((old) =>
+      members.some((each) => clientUrl(each) === clientUrl(old) && each.peerPort !== old.peerPort),
+    );
+
+  it("store the same text and warn in the same cases, unless a VM gets a new URL or a member a new peer port", function () {
     this.timeout(60_000);
     const texts: string[] = [];
     const agree = (history: readonly RosterSettings[]): void => {
@@ -295,6 +301,7 @@ describe("the roster code and the roster script of earlier releases", () => {
         const expected = released(text, settings, `1970-01-01T00-00-0${second}Z`);
         text = rosterText(next);
         if (hasVmAtNewUrl(last.members, next.members)) continue;
+        if (hasNewPeerPort([...last.members, ...last.former, ...next.members])) continue;
         const warns = next.exists === "lost" || recoveryWarning(last, next) !== undefined;
         assert.deepEqual({ text: withoutIncidentId(text), warns }, expected);
         texts.push(text);

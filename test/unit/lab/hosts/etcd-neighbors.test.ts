@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { hostPortsOf } from "../../../../components/host/path/hostPorts.ts";
 import { etcdScriptText } from "../../../../lab/hosts/etcd/script.ts";
-import { ASK_SCRIPT } from "../../../../lab/hosts/etcd.ts";
+import { ASK_SCRIPT, portOf } from "../../../../lab/hosts/etcd.ts";
 import { judgeQuorum, type MemberState } from "../../../../lab/operate/doctor/quorum.ts";
 import { writeFiles } from "../../../support/compose/projects.ts";
 import { fakePrograms } from "../../fakes.ts";
@@ -104,6 +105,16 @@ describe("an etcd member on a host that also runs a member of another cluster", 
     };
     assert.deepEqual(usersWith("dockernet/prod"), ["etcd", "engine"]);
     assert.deepEqual(usersWith("dockernet/staging"), ["etcd"]);
+  });
+});
+
+describe("the ports that a lab needs between its hosts", () => {
+  it("are the etcd cluster's own ports, read from URLs", () => {
+    const etcd = {
+      clientPort: portOf("https://10.0.0.1:443"),
+      peerPort: portOf("http://10.0.0.1:2480"),
+    };
+    assert.deepEqual(Object.keys(hostPortsOf("etcd", etcd)), ["tcp/443", "tcp/2480"]);
   });
 });
 

@@ -228,9 +228,9 @@ describe("an etcd member that is not running", () => {
   const names = ["a", "b", "c"];
   const client = (name: string) => `http://${name}:2379`;
   const nodes = names.map((name) => ({
-    id: `member:${name}@${name}`,
+    id: `member:dockernet-mine-${name}@${name}`,
     kind: "member" as const,
-    name,
+    name: `dockernet-mine-${name}`,
     lab: "overlay",
     in: `host:${name}`,
     facts: { client: client(name) },
@@ -296,7 +296,9 @@ describe("an etcd member that is not running", () => {
     assert.deepEqual(await planned(undefined, undefined, corrupt), []);
   });
   it("gets a fix that starts it again if its data is intact", async () => {
-    assert.deepEqual(await fix(["b", "c"], ""), ["on a: systemctl start dockernet-etcd-a"]);
+    assert.deepEqual(await fix(["b", "c"], ""), [
+      "on a: systemctl start dockernet-etcd-dockernet-mine-a",
+    ]);
     assert.deepEqual(await fix(["b", "c"], "", ["arguments"]), ["npx pulumi up -s mine --refresh"]);
   });
   it("gets no systemctl fix if its host could not list the running processes", async () => {
