@@ -5,6 +5,8 @@
 . ../../host/library/engineObjects.sh
 . ../../host/library/text.sh
 . ./await.sh
+. ./info.sh
+. ./stacks.sh
 
 NAME_LABEL=dockernet.host
 ROLE_FORMAT='{{.Spec.Role}}{{with .ManagerStatus}} manages{{end}}'
@@ -34,23 +36,35 @@ demote_node() {
 
 # Prints the ids of the nodes that were declared once, and are not in NODES. A node without the name
 # label is a person's, unless the node is among the LEAVERS, or is an earlier entry of a declared
-# host.
+# host. In a shared swarm, a ready node that is not among the LEAVERS may be another stack's.
 # shellcheck disable=SC2016 # templates of Go, not of the shell
 list_former_nodes() {
   local host='{{.Description.Hostname}}@{{.Status.Addr}}'
   local mark='{{range $key, $_ := .Spec.Labels}}{{if eq $key "'$NAME_LABEL'"}}named{{end}}{{end}}'
   local format="{{.ID}} {{.Status.State}} $host $mark"
-  local declared_ids all_ids descriptions
+  local declared_ids all_ids descriptions stack_count
   declared_ids=$(print_declared_ids) || return
   all_ids=$(ask_engine node ls --quiet) || return
   descriptions=$(inspect_objects node "$all_ids" "$format") || return
-  echo "$descriptions" | awk -v declared_ids="$declared_ids" -v leavers="${LEAVERS-}" '
+  stack_count=$(count_stacks) || return
+  echo "$descriptions" |
+    awk -v declared_ids="$declared_ids" -v leavers="${LEAVERS-}" -v stack_count="$stack_count" '
     !NF { next }
     { id = $1; state = $2; host = $3; mark = $4 }
     index(declared_ids, id) { is_declared[host] = 1; next }
-    mark == "named" || index(leavers, id) { print id; next }
+    index(leavers, id) { print id; next }
+    stack_count > 1 && state == "ready" { next }
+    mark == "named" { print id; next }
     state != "ready" { host_of[id] = host }
     END { for (id in host_of) if (host_of[id] in is_declared) print id }'
+}
+
+# Prints how many stacks declare this manager's node.
+count_stacks() {
+  local data_folder stacks
+  data_folder=$(print_engine_data_folder) || refuse_unanswered ""
+  stacks=$(STATE=$data_folder/dockernet-swarm list_stacks) || return
+  echo "$stacks" | awk 'NF { count++ } END { print count + 0 }'
 }
 
 print_declared_ids() { echo "${NODES:?}" | awk '{ printf "%s ", $1 }'; }

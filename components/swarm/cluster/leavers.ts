@@ -1,7 +1,18 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { askIn } from "../../host/access/askIn.ts";
 import { lastRunOf } from "../../host/access/lastRun.ts";
+import { loginOn, usesSudo } from "../../host/machines/knock.ts";
+import { machineOf } from "../../host/machines/recorded.ts";
+import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
+import { connection } from "../../internal/pulumi/sdk.ts";
+import { shellScript } from "../../internal/shell/facts.ts";
+import { sessionFor } from "../../internal/ssh/sessions.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
-import { SwarmNodeRecord, SwarmRolesRecord } from "../../internal/state/records/swarm.ts";
+import {
+  SwarmNodeRecord,
+  SwarmRolesRecord,
+  SwarmStackRecord,
+} from "../../internal/state/records/swarm.ts";
 import { type StoredResource, stepNameOf } from "../../internal/state/resource.ts";
 import type { SwarmNode } from "./settings.ts";
 
@@ -15,11 +26,32 @@ export async function leaverIdsOf(
   nodes: readonly SwarmNode[],
   { host }: SwarmNode,
 ): Promise<readonly string[]> {
-  const ids = undeclaredNodeIds(await recordedState(), name, nodes);
+  const state = await recordedState();
+  const ids: string[] = [];
+  for (const id of undeclaredNodeIds(state, name, nodes))
+    if (!(await isDeclaredByOtherStack(id, state))) ids.push(id);
   if (ids.length > 0) return ids;
   // Another value would make the next update run roles.sh again.
   const last = await lastRunOf(`${name}-roles`, host, cluster);
   return SwarmRolesRecord.read(last)?.leaverIds ?? [];
+}
+
+const NODE = new URL("node.sh", import.meta.url);
+
+/** A node that does not answer is removed, and joins again in the other stack's next update. */
+async function isDeclaredByOtherStack(
+  id: string,
+  state: readonly StoredResource[],
+): Promise<boolean> {
+  const step = state.find((each) => SwarmNodeRecord.read(each)?.id === id);
+  const machine = step && machineOf(step);
+  // A VM that Pulumi deletes leaves the swarm whoever declares its node.
+  if (!machine || machine.vmId !== undefined || !connection()) return false;
+  const shell = sessionFor(loginOn(machine)).shell(usesSudo(machine));
+  const printed = await askIn(shell, shellScript([{ script: NODE, call: "list_stacks" }]));
+  const stacks = typeof printed === "string" ? (printed.match(/.+/g) ?? []) : [];
+  const ownMarks = [stackOwner(), SwarmStackRecord.read(step)?.owner];
+  return stacks.some((stack) => !ownMarks.includes(stack));
 }
 
 /** Returns the ids that the state has for the nodes of a swarm that are not among `nodes`. */

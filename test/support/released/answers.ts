@@ -27,6 +27,7 @@ import {
 import {
   SwarmNodeRecord,
   SwarmRolesRecord,
+  SwarmStackRecord,
 } from "../../../components/internal/state/records/swarm.ts";
 import {
   isSuperseded,
@@ -205,6 +206,9 @@ function ofSwarms(state: State): Answer[] {
       node.pools.join(" "),
       node.removedId,
     ]),
+    ...each("stack of node", state, (step) =>
+      SwarmNodeRecord.read(step) ? SwarmStackRecord.read(step) : undefined,
+    ),
   ];
 }
 

@@ -95,7 +95,7 @@ const SITES: Readonly<Record<string, Site>> = {
   },
   "the search for former nodes": {
     script: "components/swarm/cluster/roles.sh",
-    call: "NODES=n1; list_former_nodes",
+    call: "NODES=n1; count_stacks() { echo 1; }; list_former_nodes",
     kind: "node",
     described: "kept ready h@10.0.0.1 named",
     printed: "kept",
