@@ -19,13 +19,14 @@
 #   LOOK_SEC               for obstacles, optional: timeout of one engine request, in seconds
 # shellcheck disable=SC2016 # templates of docker and programs of awk have variables of their own
 . ../../host/library/prelude.sh
+. ../../host/library/engineObjects.sh
 . ../../host/library/interfaces.sh
 
 SUBJECT="environment ${OWNER:?}"
 OWNED='{{.Label "dockernet.project"}}/{{.Label "dockernet.stack"}} {{.Names}}'
-ANSWER_SEC=${LOOK_SEC:-300}
+LOOK_SEC=${LOOK_SEC:-300}
 
-engine() { timeout "$ANSWER_SEC" docker "$@"; }
+engine() { timeout "$LOOK_SEC" docker "$@"; }
 
 # awk functions for subnets and addresses: shared(a, b) is true if a and b overlap, and inside(a, b)
 # is true if b contains a.
@@ -46,14 +47,9 @@ overlapping() {
 # PROJECT/STACK NETWORK_NAME".
 engine_blocks() {
   ids=$(engine network ls --quiet) || return
-  # shellcheck disable=SC2086 # one word a network
-  if described=$(engine network inspect --format \
-    '{{$n := .}}{{range .IPAM.Config}}{{.Subnet}} {{or (index $n.Options "com.docker.network.bridge.name") (printf "br-%.12s" $n.ID)}} {{index $n.Labels "dockernet.project"}}/{{index $n.Labels "dockernet.stack"}} {{$n.Name}}{{"\n"}}{{end}}' $ids); then
-    echo "$described" | awk '$1 ~ /^[0-9.]+\/[0-9]+$/'
-  else
-    # `docker network inspect` also fails if a network was removed after the listing, so retry then.
-    remaining=$(engine network ls --quiet) && echo "$ids" | grep -Fqvx "$remaining" && engine_blocks
-  fi
+  described=$(run_on_objects network "$ids" network inspect --format \
+    '{{$n := .}}{{range .IPAM.Config}}{{.Subnet}} {{or (index $n.Options "com.docker.network.bridge.name") (printf "br-%.12s" $n.ID)}} {{index $n.Labels "dockernet.project"}}/{{index $n.Labels "dockernet.stack"}} {{$n.Name}}{{"\n"}}{{end}}') || return
+  echo "$described" | awk '$1 ~ /^[0-9.]+\/[0-9]+$/'
 }
 
 # Reads the engine's subnets (the output of engine_blocks) from standard input, and prints the
@@ -155,7 +151,7 @@ service_names() {
     esac
     return 1
   fi
-  [ -z "$ids" ] || echo "$ids" | xargs timeout "$ANSWER_SEC" docker service inspect --format \
+  run_on_objects service "$ids" service inspect --format \
     'service/{{.Spec.Name}} {{index .Spec.Labels "dockernet.project"}}/{{index .Spec.Labels "dockernet.stack"}}'
 }
 

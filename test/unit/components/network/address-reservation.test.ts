@@ -78,11 +78,11 @@ describe("the address conflict check (reservation.sh)", () => {
     }
   });
 
-  it("retries if a network is removed during `docker network inspect`", () => {
+  it("skips a network that is removed before `docker network inspect`", () => {
     program(
       "docker",
-      `case $* in *removed) : >"$0.gone"; exit 1 ;; *kept) echo 10.9.0.0/24 br-1 / one ;;
-      *) echo kept; [ -e "$0.gone" ] || echo removed ;; esac`,
+      `case $* in *removed) echo "Error response from daemon: network removed not found" >&2; exit 1 ;;
+      *kept) echo 10.9.0.0/24 br-1 / one ;; *) echo kept; echo removed ;; esac`,
     );
     const { stdout } = sh(
       shellScript([
