@@ -1,4 +1,5 @@
 import { type Builds, buildLabs } from "./stacks/environment/buildLabs.ts";
+import { refuseUnfitHosts } from "./stacks/environment/fitHosts.ts";
 import { collectResources, publishOutputs } from "./stacks/environment/outputs.ts";
 import { showSummary } from "./stacks/environment/summary.ts";
 import { withState } from "./stacks/environment/withState.ts";
@@ -13,7 +14,7 @@ import { buildNamespaces } from "./stacks/labs/namespaces/build.ts";
 import { buildOverlay } from "./stacks/labs/overlay/build.ts";
 import { buildPorts } from "./stacks/labs/ports/build.ts";
 import { buildSwarm } from "./stacks/labs/swarm/build.ts";
-import { readConfig } from "./stacks/settings/readConfig.ts";
+import type { StackConfig } from "./stacks/settings/displaced.ts";
 
 /** What each lab declares, in the tutorial's order. The setting `labs` chooses among the labs. */
 export const BUILDS: Builds = {
@@ -30,9 +31,10 @@ export const BUILDS: Builds = {
   app: buildApp, // the networks and containers of your own Compose file, on one host or several
 };
 
-/** The Pulumi program: reads the settings, builds their labs, and returns the stack's outputs. */
-export default async () => {
-  const config = await withState(readConfig());
+/** The Pulumi program: builds the labs of the settings, and returns the stack's outputs. */
+export default async (settings: StackConfig) => {
+  const config = await withState(settings);
+  await refuseUnfitHosts(config);
   const resources = collectResources();
   const outputs = buildLabs(BUILDS, config);
   const published = await publishOutputs(outputs, config, resources);

@@ -1,5 +1,7 @@
 // What the labs take beyond the package's API. Unlike the subjects' entry files, this
 // file loads Pulumi.
+export { askHost } from "./host/access/ask.ts";
+export { refuseRejectedHost } from "./host/access/firstLogin.ts";
 export { EngineIdentity } from "./host/EngineIdentity.ts";
 export { Engine } from "./host/engine/engine.ts";
 export { HostImage } from "./image/HostImage.ts";
@@ -8,7 +10,7 @@ export { markProgramAsLab } from "./internal/pulumi/commandLines.ts";
 export { gated } from "./internal/pulumi/gated.ts";
 export { labelList } from "./internal/pulumi/labels.ts";
 export { logInfo, logWarning } from "./internal/pulumi/log.ts";
-export { ownIdentity } from "./internal/pulumi/ownLabels.ts";
+export { probesOn } from "./internal/pulumi/probing.ts";
 export { connection, unknown, valueIfKnown } from "./internal/pulumi/sdk.ts";
 export { recordedState } from "./internal/state/fromSdk.ts";
 export { AddressReservation } from "./network/AddressReservation.ts";

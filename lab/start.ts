@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { diskLossMessage } from "../stacks/settings/emptiedHosts.ts";
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
 import { askToProceed } from "./commands/terminal/confirm.ts";
@@ -12,9 +13,11 @@ import {
 import { containerTable } from "./commands/terminal/inspectTables.ts";
 import { verifyWithProgress } from "./commands/terminal/progress.ts";
 import { conclusion, labSummary, resultTable } from "./commands/terminal/results.ts";
+import { carryOut, numbered } from "./commands/terminal/steps.ts";
 import { printWarnings } from "./commands/terminal/warnings.ts";
 import { LabError } from "./hosts/errors.ts";
 import { runDoctor } from "./operate/doctor/doctor.ts";
+import { planDiskLoss } from "./operate/repair/emptiedHosts.ts";
 import { useBackendOf } from "./operate/state/chooseBackend.ts";
 import { dataLossWarning } from "./operate/state/dataLoss.ts";
 import { requireEngine } from "./operate/state/engineIdentity.ts";
@@ -62,6 +65,7 @@ await main(async () => {
   console.log(`\n${report(findingsBeforeUp(findings))}\n`);
   if (hasProblem(findings)) return 1;
   if (!(await hasStack(environment))) await createPulumiStack(environment);
+  await forgetEmptiedHosts(environment, yes);
   if (!yes) await confirmDataLoss(environment);
   const code = await up(environment);
   if (code !== 0) {
@@ -77,6 +81,19 @@ await main(async () => {
   printWarnings(await possibleBypasses(environment, outputs, results));
   return show(environment, outputs, results, verbose);
 });
+
+/** Leaves a lost quorum to `lab recover`, because the user must choose whose data goes on. */
+async function forgetEmptiedHosts(environment: string, isConfirmed: boolean): Promise<void> {
+  const plan = await planDiskLoss(environment);
+  if (!plan) return;
+  const { loss, steps } = plan;
+  if (loss.etcdSurvivors) throw new LabError(diskLossMessage(environment, loss));
+  console.log(numbered(steps).join("\n"));
+  const losesData = loss.hosts.some(({ goneData }) => goneData.length > 0);
+  if (losesData && !isConfirmed && !(await askToProceed()))
+    throw new LabError(`cancelled; environment ${environment} was not updated`);
+  await carryOut(steps);
+}
 
 async function confirmDataLoss(environment: string): Promise<void> {
   const warning = await dataLossWarning(environment);

@@ -2,3 +2,4 @@
 export * from "./args/labDefaults.ts";
 export * from "./args/mounts.ts";
 export * from "./hit-counter/services.ts";
+export * from "./volume/lostData.ts";

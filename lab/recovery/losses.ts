@@ -1,4 +1,4 @@
-import { type Mounts, mayHoldData } from "../../components/container/index.ts";
+import { lostData } from "../../components/container/index.ts";
 import {
   abridged,
   counted,
@@ -12,32 +12,9 @@ import {
 } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import type { LostHost } from "./lostHosts.ts";
-import { CONTAINER } from "./state.ts";
 import { stepFor } from "./step.ts";
 
 // Says what the loss of a machine means. All resources here are in plain text.
-
-/** Names the volumes and the writable folders of forgotten resources. */
-export function lostData(forgotten: readonly StoredResource[]): string[] {
-  return [...new Set(forgotten.flatMap(dataOf))];
-}
-
-function dataOf({ type, inputs, outputs }: StoredResource): string[] {
-  if (type === "docker:index/volume:Volume") return [`the volume ${outputs?.name}`];
-  if (type !== CONTAINER) return [];
-  const { volumes, mounts } = inputs as Mounts;
-  const ofVolumes = (volumes ?? []).map(({ volumeName, hostPath, readOnly }) =>
-    volumeName
-      ? { type: "volume", source: volumeName, readOnly }
-      : { type: "bind", source: hostPath, readOnly },
-  );
-  return [...ofVolumes, ...(mounts ?? [])].flatMap(({ type: kind, source, readOnly }) => {
-    if (source && kind === "volume") return `the volume ${source}`;
-    return source && kind === "bind" && !readOnly && mayHoldData(source)
-      ? `the folder ${source}`
-      : [];
-  });
-}
 
 /** Returns what the user must do before `up`, for each etcd cluster that has lost its quorum. */
 export function etcdAdvice(kept: readonly StoredResource[]): string[] {

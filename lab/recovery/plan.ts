@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { askingMachines } from "../../components/host/index.ts";
+import { type AskMachine, askingMachines } from "../../components/host/index.ts";
 import { type Finding, inPlain, type StoredResource } from "../../components/internal/index.ts";
 import { copyStep } from "./copy.ts";
 import { orphanStepsIn, staleLockStep, unprovenLockStep } from "./deadRun.ts";
@@ -7,7 +7,7 @@ import { planEtcdRepairs } from "./etcdRepairs.ts";
 import { forgetMachines, resourcesToForget } from "./forget.ts";
 import { outdatedPlan, type PassedGate, passLockGate } from "./lockGate.ts";
 import { dataAdvice, etcdAdvice, lossSteps, refuseProtected } from "./losses.ts";
-import { lostHosts } from "./lostHosts.ts";
+import { type LostHost, lostHosts } from "./lostHosts.ts";
 import { pendingSteps, surveyPending, withoutDeleted } from "./pending.ts";
 import { scriptRemovalSteps, sortPendingScripts, withPendingScripts } from "./pendingScripts.ts";
 import { projectFolder } from "./project.ts";
@@ -79,10 +79,8 @@ async function planRepairs(
   const exported = await exportState(stack);
   const resources = exported.deployment?.resources ?? [];
   const operations = exported.deployment?.pending_operations ?? [];
-  const { lost, forgotten, kept, swarms } = await surveyLosses(
-    stack,
-    resources,
-    request.lost ?? [],
+  const { lost, forgotten, kept, swarms } = await planLosses(stack, resources, (state, ask) =>
+    lostHosts(request.lost ?? [], state, ask),
   );
   const pending = await surveyPending(operations, kept.map(inPlain));
   const scripts = sortPendingScripts(
@@ -137,14 +135,15 @@ async function planRepairs(
   };
 }
 
-function surveyLosses(
+/** Plans to forget the hosts that `findLost` returns for the state in plain text. */
+export function planLosses(
   stack: string,
   resources: readonly StoredResource[],
-  hosts: readonly string[],
+  findLost: (state: readonly StoredResource[], ask: AskMachine) => Promise<LostHost[]>,
 ) {
   const state = resources.map(inPlain);
   return askingMachines(async (ask) => {
-    const lost = await lostHosts(hosts, state, ask);
+    const lost = await findLost(state, ask);
     const machines = lost.flatMap((each) => each.machines);
     const forgotten = resourcesToForget(resources, machines).map(inPlain);
     refuseProtected(stack, forgotten);

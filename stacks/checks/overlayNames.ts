@@ -1,5 +1,7 @@
 /** The name that the tutorial gives to the overlay network. */
 export const DEMO = "demo";
+/** The subnet that the tutorial gives to the overlay network. */
+export const TUTORIAL_SUBNET = "10.10.0.0/24";
 /** The name of the container that is deliberately not attached to the overlay network. */
 export const OUTSIDER = "outsider";
 /**
@@ -10,16 +12,16 @@ const FIRST_CONTAINER = 12;
 /** Returns the name of the overlay container that runs on the host with the given number. */
 export const overlayContainer = (index: number): string => `test${FIRST_CONTAINER + index}`;
 
-/** Returns the names of the containers and networks that an overlay lab creates on one host. */
-export const overlayObjects = (
-  index: number,
-  isFirst: boolean,
-): { readonly container: string[]; readonly network: string[] } => ({
-  container: [overlayContainer(index), ...(isFirst ? [OUTSIDER] : [])],
-  network: [DEMO],
-});
-
 export interface ContainerOnHost {
   readonly container: string;
   readonly on: string;
 }
+
+/** The names of the swarm's built-in hit counter. */
+export interface SwarmCounterNames {
+  readonly redis: string;
+  readonly web: string;
+  readonly volume: string;
+}
+
+export const TUTORIAL_COUNTER: SwarmCounterNames = { redis: "redis", web: "web", volume: "hits" };

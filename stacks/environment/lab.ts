@@ -253,11 +253,11 @@ export class Lab extends pulumi.ComponentResource {
 
   /**
    * Creates the container that the tutorial calls `base`. A multi-host lab passes `remote` to
-   * choose the host; the container is then named `base`, without the environment's prefix.
+   * choose the host.
    */
   container(base: string, settings: ContainerSettings, remote?: ContainerHost): CreatedContainer {
     const { image, network, address, publish, listens = publish?.port, ...args } = settings;
-    const name = remote ? base : this.named(base);
+    const name = remote ? this.dependencies.nameOnHosts(base) : this.named(base);
     const { on } = remote ?? this.site;
     const options = remote ? { parent: this, ...remote.options } : this.onEngine();
     // Engines up to 28.0 can miscount a network's endpoints if two containers leave at once, and

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { recordedState, unknown, valueIfKnown } from "../../components/forLabs.ts";
-import { type HostRecord, hostRecordOf } from "../settings/hostRecord.ts";
+import { hostRecordOf } from "../settings/hostRecord.ts";
 import { RECORD_TYPE, stackOutputs } from "../settings/lastOutputs.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { Outputs } from "./buildLabs.ts";
@@ -35,9 +35,10 @@ const shortened = ({ urls, quorum, etcdClients }: Outputs): ShownOutputs => ({
  * objects.
  */
 class OutputRecord extends pulumi.ComponentResource {
-  constructor(name: string, outputs: Outputs, hostRecord: HostRecord) {
+  constructor(name: string, outputs: Outputs, config: Config) {
     super(RECORD_TYPE, name);
-    this.registerOutputs({ ...outputs, hostRecord });
+    const mark = config.isShipped && { isShipped: true };
+    this.registerOutputs({ ...outputs, hostRecord: hostRecordOf(config), ...mark });
   }
 }
 
@@ -51,7 +52,7 @@ export async function publishOutputs(
   config: Config,
   resources: readonly pulumi.Resource[],
 ): Promise<ShownOutputs> {
-  new OutputRecord("outputs", outputs, hostRecordOf(config));
+  new OutputRecord("outputs", outputs, config);
   const shown = config.shortOutputs ? shortened(outputs) : outputs;
   const previous = stackOutputs(await recordedState());
   const isFirstUp = previous === undefined;

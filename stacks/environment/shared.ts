@@ -1,9 +1,10 @@
 import { EngineIdentity } from "../../components/forLabs.ts";
 import { ServiceImage } from "../../components/index.ts";
+import type { SwarmCounterNames } from "../checks/overlayNames.ts";
 import { hasEtcdTls } from "../settings/etcdCluster.ts";
 import { usesLocalEngine } from "../settings/hostNeeds.ts";
-import { nameOnHosts } from "../settings/names.ts";
-import { hostsOfSingleHostLabs } from "../settings/placement.ts";
+import { nameOnHosts, overlaySubnetOf, swarmCounterNames } from "../settings/names.ts";
+import { hostsOfSingleHostLabs, isCounterAcrossHosts } from "../settings/placement.ts";
 import type { Config } from "../settings/resolved.ts";
 import type { HostName, TopologyPart } from "../topology/parts.ts";
 import { type Directions, directionsTo } from "./directions.ts";
@@ -27,6 +28,11 @@ export interface SharedResources
    */
   readonly hosts: () => readonly LabHost[];
   readonly hasEtcdTls: boolean;
+  /** The subnet of the swarm's overlay network. */
+  readonly swarmSubnet: string;
+  readonly swarmCounter: SwarmCounterNames;
+  /** The hosts on which the containers of single-host labs join the overlay network. */
+  readonly overlayGuestHosts: readonly string[];
   readonly siteOf: (on: HostName) => Site;
   /**
    * Returns the URL, or the instructions, for opening a web page that a host publishes on a port.
@@ -53,6 +59,7 @@ export interface SharedResources
 
 export function createSharedResources(config: Config): SharedResources {
   const { identity, images, publishAddress, secret = false, continueFrom } = config;
+  const { counter } = config.settings;
   const engine = usesLocalEngine(config)
     ? new EngineIdentity("engine", { identity, address: config.engine })
     : undefined;
@@ -107,6 +114,9 @@ export function createSharedResources(config: Config): SharedResources {
     application: config.application,
     hosts,
     hasEtcdTls: hasEtcdTls(config),
+    swarmSubnet: overlaySubnetOf(config, "swarm"),
+    swarmCounter: swarmCounterNames(config),
+    overlayGuestHosts: isCounterAcrossHosts(config) ? [counter.host, counter.redisHost] : [],
     siteOf,
     directionsTo: (...args) => directionsTo(config, ...args),
     parts: () => declaredHosts?.parts ?? [],

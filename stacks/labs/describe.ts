@@ -129,12 +129,6 @@ export interface LabDescription<S extends z.ZodObject = z.ZodObject, R = unknown
    */
   readonly objects?: HostObjects;
   /**
-   * Returns the objects that a multi-host lab creates on the engine of the host with the given
-   * number. These objects have the same names in all environments.
-   * @default - nothing
-   */
-  hostObjects?(settings: NoInfer<R>, host: number, isFirst: boolean): HostObjects;
-  /**
    * The built-in environments that include the lab, each with the settings that the lab gets there.
    */
   readonly presets: { readonly [P in PresetName]?: z.input<S> };

@@ -10,7 +10,7 @@ import {
 } from "../../components/internal/index.ts";
 import { describedLab, LAB_NAMES, type LabSettings } from "../labs/index.ts";
 import type { HostSettings } from "../values/fields.ts";
-import { etcdClientsProblems, etcdPortProblems } from "./etcdCluster.ts";
+import { etcdClientsProblems } from "./etcdCluster.ts";
 import { twoCountersProblems, withOneHitCounter } from "./hitCounters.ts";
 import { type OwnHost, ownHost } from "./hosts.ts";
 import { derivesNewNames } from "./names.ts";
@@ -32,6 +32,7 @@ const STRUCTURED = new Set<string>([
   "guardPorts",
   "acceptClearTraffic",
   "shortOutputs",
+  "shipped",
   ...LAB_NAMES,
 ]);
 
@@ -46,7 +47,10 @@ export function parseConfig(
   images = "official",
   engine = DEFAULT_ENGINE,
 ): Config {
-  const result = parseSettings(Object.fromEntries(Object.entries(raw).map(decode)));
+  const given = Object.fromEntries(Object.entries(raw).map(decode));
+  const blanks = blanksIn(given, []);
+  if (blanks.length > 0) throw settingsError(identity, blanks.map(blankProblem));
+  const result = parseSettings(given);
   if (!result.success) throw settingsError(identity, result.error.issues.map(describeIssue));
   if (images !== "official" && images !== "debian") {
     throw settingsError(identity, [
@@ -71,6 +75,7 @@ export function parseConfig(
     publishAddress,
     guardPorts: result.data.guardPorts ?? hosts.length > 0,
     shortOutputs: result.data.shortOutputs,
+    isShipped: result.data.shipped,
     images,
     hostImages,
     copiesImages,
@@ -92,9 +97,29 @@ export function parseConfig(
   if (labs.includes("overlay") && labs.includes("swarm")) problems.push(OVERLAY_WITH_SWARM);
   if (labs.includes("overlay") && labs.includes("etcd")) problems.push(OVERLAY_WITH_ETCD);
   problems.push(...twoCountersProblems(config), ...reservationProblems(config));
-  problems.push(...etcdClientsProblems(config), ...etcdPortProblems(config));
+  problems.push(...etcdClientsProblems(config));
   if (problems.length > 0) throw settingsError(identity, problems);
   return config;
+}
+
+/** Stands for each value of Pulumi.prod.yaml that only the user knows. */
+const BLANK = "FILL-IN";
+
+/** Returns the paths of the settings that the user has yet to fill in. */
+function blanksIn(value: unknown, path: readonly string[]): string[] {
+  if (value === BLANK) return [path.join(".")];
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, each]) => blanksIn(each, [...path, key]));
+}
+
+const WANTED_VALUES: Readonly<Record<string, string>> = {
+  address: "the machine's IPv4 address, such as 10.0.8.11",
+  user: "the user with which you log in, such as admin",
+};
+
+function blankProblem(path: string): string {
+  const wanted = WANTED_VALUES[path.split(".").at(-1) ?? ""] ?? "your value";
+  return `${path}: replace ${BLANK} with ${wanted}`;
 }
 
 const OVERLAY_WITH_SWARM =

@@ -1,4 +1,6 @@
+import { machineOf } from "../../components/host/index.ts";
 import {
+  hostNameOf,
   nameIn,
   REMOTE_COMMAND,
   type StoredResource,
@@ -6,6 +8,7 @@ import {
 } from "../../components/internal/index.ts";
 import { checkedLabs } from "../compat/firstRelease.ts";
 import { LAB_TYPE } from "../labs/index.ts";
+import { lastOutputs } from "./lastOutputs.ts";
 import { nodeNames } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
@@ -22,26 +25,41 @@ export interface StackConfig extends Config {
  */
 const reliesOnDefaults = ({ given }: StackConfig): boolean => !given.includes("labs");
 
+/** True if a file of the repository may have taken the place of the user's own file. */
+const isShippedOverOwn = ({ isShipped }: StackConfig, state: readonly StoredResource[]): boolean =>
+  isShipped && lastOutputs(state)?.isShipped !== true;
+
 /**
- * Returns an error message if the settings file may be lost and the default settings would delete
- * parts of a running environment. Returns undefined otherwise.
+ * Returns an error message if the user's settings file may be lost, and the default or shipped
+ * settings would delete parts of a running environment. Returns undefined otherwise.
  */
 export function lostSettingsProblem(
   config: StackConfig,
   state: readonly StoredResource[],
 ): string | undefined {
-  if (!reliesOnDefaults(config)) return undefined;
-  const lost = [
-    ...displacedLabs(config, state),
-    ...displacedHosts(config, state),
-    ...displacedSwarm(config, state),
-  ];
+  const file = `stacks/Pulumi.${config.identity.stack}.yaml`;
+  if (isShippedOverOwn(config, state)) {
+    // No setting in that file counts as the user's wish.
+    const lost = displacedBy({ ...config, given: [] }, state);
+    if (lost.length === 0) return undefined;
+    return (
+      `${file} comes with dockernet, but the environment runs with other settings, and the file would delete ` +
+      `${lost.join(", ")}. Restore your own file, or remove dockernet:shipped if you want this change`
+    );
+  }
+  const lost = reliesOnDefaults(config) ? displacedBy(config, state) : [];
   if (lost.length === 0) return undefined;
   return (
-    `stacks/Pulumi.${config.identity.stack}.yaml is missing or does not set dockernet:labs, and the defaults would delete ` +
+    `${file} is missing or does not set dockernet:labs, and the defaults would delete ` +
     `${lost.join(", ")}. Restore the file, or set dockernet:labs if you want this change`
   );
 }
+
+const displacedBy = (config: StackConfig, state: readonly StoredResource[]): string[] => [
+  ...displacedLabs(config, state),
+  ...displacedHosts(config, state),
+  ...displacedSwarm(config, state),
+];
 
 const namesOf = (state: readonly StoredResource[], ...types: readonly string[]): string[] =>
   state.filter(({ type }) => types.includes(type)).map(({ urn }) => nameIn(urn));
@@ -54,7 +72,8 @@ function displacedLabs({ labs }: StackConfig, state: readonly StoredResource[]):
     .map((name) => `the lab ${name}`);
 }
 
-function displacedHosts({ given, nodes }: StackConfig, state: readonly StoredResource[]): string[] {
+function displacedHosts(config: StackConfig, state: readonly StoredResource[]): string[] {
+  const { given, hosts, nodes } = config;
   if (given.includes("hosts")) return [];
   const practiceNodes = namesOf(
     state,
@@ -62,15 +81,22 @@ function displacedHosts({ given, nodes }: StackConfig, state: readonly StoredRes
     "dockernet:index:PracticeVm",
   );
   if (practiceNodes.length === 0) {
-    const ownHosts = namesOf(state, REMOTE_COMMAND).flatMap((name) => name.split("@")[1] ?? []);
-    return [...new Set(ownHosts)].map((name) => `the resources on the host ${name}`);
+    const displaced = state.filter((each) => each.type === REMOTE_COMMAND && !isKept(each, hosts));
+    const names = new Set(displaced.flatMap((each) => hostNameOf(each) ?? []));
+    return [...names].map((name) => `the resources on the host ${name}`);
   }
   if (given.includes(nodes.lab)) return [];
-  const kept = nodeNames(nodes.count);
+  const kept = hosts.length === 0 ? nodeNames(nodes.count) : [];
   return practiceNodes
     .filter((name) => !kept.includes(name))
     .map((name) => `the practice node ${name}`);
 }
+
+/** True if the settings still have a script's host, under its name and at its address. */
+const isKept = (script: StoredResource, hosts: StackConfig["hosts"]): boolean =>
+  hosts.some(
+    ({ name, ssh }) => name === hostNameOf(script) && ssh.address === machineOf(script)?.address,
+  );
 
 /**
  * Lists the running swarm among the things that the default settings would delete, if the swarm's

@@ -29,18 +29,3 @@ export function etcdClientsProblems(config: Labs & Pick<Config, "hosts">): strin
   const problem = clientsProblem(clusterSettings(config)?.clients ?? [], hasEtcdTls(config));
   return problem ? [`${etcdLabOf(config.labs)}.clients: ${problem}`] : [];
 }
-
-const PORT_SETTINGS = ["clientPort", "peerPort", "metricsPort"] as const;
-
-/** Returns an error message (`SETTING: message`) for each port that the cluster would use twice. */
-export function etcdPortProblems(config: Labs): string[] {
-  const lab = etcdLabOf(config.labs);
-  if (!lab) return [];
-  const cluster = config.settings[lab];
-  return PORT_SETTINGS.flatMap((setting) => {
-    const port = cluster[setting];
-    const first = PORT_SETTINGS.find((each) => cluster[each] === port);
-    if (first === setting) return [];
-    return `${lab}.${setting}: expected another port than ${lab}.${first}, got ${port} for both`;
-  });
-}

@@ -1,7 +1,7 @@
-import { REDIS } from "../../components/container/index.ts";
 import { nameIn, type StoredResource } from "../../components/internal/index.ts";
+import { TUTORIAL_COUNTER } from "../checks/overlayNames.ts";
 import type { LabSettings } from "../labs/index.ts";
-import { HITS_VOLUME } from "../labs/swarm/description.ts";
+import { type Naming, swarmCounterNames } from "./names.ts";
 import { isCounterAcrossHosts, type Labs } from "./placement.ts";
 
 // The lab `swarm` includes a hit counter, and the hit counter of the lab `counter` can also join
@@ -50,19 +50,19 @@ export function twoCountersProblems(config: Labs): string[] {
  * the user must confirm with `swarm.services: false`.
  */
 export function swarmCounterProblem(
-  config: Labs,
+  config: Labs & Naming,
   state: readonly StoredResource[],
 ): string | undefined {
   const successor = successorOfSwarmCounter(config);
   if (successor === undefined || !state.some(isOfSwarmCounter)) return undefined;
   const keep = successor === "counter" ? "remove counter.redisHost" : "set swarm.services: true";
   return (
-    `swarm.services: the lab ${successor} would replace the swarm's own hit counter, and the volume ${HITS_VOLUME} would be deleted, which may be the only copy of the count. ` +
+    `swarm.services: the lab ${successor} would replace the swarm's own hit counter, and the volume ${swarmCounterNames(config).volume} would be deleted, which may be the only copy of the count. ` +
     `Set swarm.services: false to delete that counter, or ${keep} to keep it`
   );
 }
 
 function isOfSwarmCounter({ type, urn }: StoredResource): boolean {
-  if (type === "docker:index/volume:Volume") return nameIn(urn) === HITS_VOLUME;
-  return type === "dockernet:index:SwarmService" && nameIn(urn) === REDIS.host;
+  if (type === "docker:index/volume:Volume") return nameIn(urn) === TUTORIAL_COUNTER.volume;
+  return type === "dockernet:index:SwarmService" && nameIn(urn) === TUTORIAL_COUNTER.redis;
 }

@@ -35,7 +35,7 @@ export const withGoneLast = (config: Config): Config =>
 
 /**
  * Returns an error message if the settings remove the swarm's first host, which created the swarm's
- * network and holds the redis volume.
+ * network.
  */
 export function firstHostProblem(
   { labs, hosts }: Pick<Config, "labs" | "hosts">,
@@ -45,7 +45,7 @@ export function firstHostProblem(
   if (!labs.includes("swarm") || first === undefined || hosts.some(({ name }) => name === first))
     return undefined;
   return (
-    `hosts: ${first} cannot be removed: it created the swarm's network and holds redis's data. ` +
+    `hosts: ${first} cannot be removed: that host created the swarm and its network. ` +
     "Keep the host in the list, with gone: true if it no longer exists, " +
     "or delete the swarm first: run npm start without swarm in labs"
   );

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { claimId, claimsOn } from "./claims.ts";
 import { labsOn, usesHosts } from "./placement.ts";
 import { nodeAddresses } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
@@ -18,6 +19,11 @@ const RecordedHost = z.object({
   login: z
     .object({ address: z.string(), hostKey: z.string(), identity: z.string().optional() })
     .optional(),
+  /**
+   * The ids of what the update has claimed on the user's host (claims.ts). Releases up to 2.0.0 have
+   * recorded no claims.
+   */
+  claims: z.array(z.string()).optional(),
   /**
    * The practice node's kind (container or VM) and address, and the lab that the node was created
    * for, if known. Not set for the user's hosts.
@@ -62,6 +68,7 @@ const recordOwnHosts = (config: Config): RecordedHost[] =>
       name,
       number,
       login: { address: ssh.address, hostKey, ...(identity !== undefined && { identity }) },
+      claims: claimsOn(config, name).map(claimId),
     };
   });
 

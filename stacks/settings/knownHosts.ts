@@ -1,18 +1,20 @@
 import { RunError } from "@pulumi/pulumi/errors.js";
-import { keyOf, type StoredResource } from "../../components/internal/index.ts";
+import { keyOf, nameOf, type StoredResource } from "../../components/internal/index.ts";
+import { DEMO } from "../checks/overlayNames.ts";
 import { InferredHostRecord } from "../compat/inferredHosts.ts";
 import { firstHostProblem, inRecordedOrder, withGoneLast } from "./hostOrder.ts";
 import { HostRecord } from "./hostRecord.ts";
 import type { OwnHost } from "./hosts.ts";
 import { lastOutputs } from "./lastOutputs.ts";
-import { withRecordedNames } from "./names.ts";
+import { mixedUpHostsProblem } from "./mixedUpHosts.ts";
 import { usesHosts } from "./placement.ts";
 import { nodeAddresses, type PracticeNodes } from "./practiceNodes.ts";
 import type { Config } from "./resolved.ts";
 
 /**
  * Applies the host order, numbers, identities and names that the previous update recorded. Throws if
- * the settings would lose data, by replacing a practice node or by removing a swarm's first host.
+ * the settings would lose data, by replacing a practice node, by mixing hosts up, or by removing a
+ * swarm's first host.
  */
 export function withKnownHosts(config: Config, state: readonly StoredResource[]): Config {
   if (!usesHosts(config)) return config;
@@ -20,10 +22,29 @@ export function withKnownHosts(config: Config, state: readonly StoredResource[])
   const problem =
     config.hosts.length === 0
       ? nodesProblem(config.nodes, record)
-      : firstHostProblem(config, record);
+      : (mixedUpHostsProblem(config.hosts, state) ?? firstHostProblem(config, record));
   if (problem !== undefined) throw new RunError(problem);
   const hosts = inRecordedOrder(knownHosts(config, record), record);
   return withGoneLast({ ...withRecordedNames(config, state, record), hosts });
+}
+
+/**
+ * Keeps the tutorial's names for an environment that runs with them, because a new name would
+ * replace an etcd member, a network or a volume.
+ */
+function withRecordedNames(
+  config: Config,
+  state: readonly StoredResource[],
+  record: HostRecord,
+): Config {
+  const namesOf = (component: string) =>
+    state.filter(({ type }) => type === `dockernet:index:${component}`).map(nameOf);
+  const members = namesOf("EtcdMember");
+  const networks = [...namesOf("SwarmNetwork"), ...namesOf("OverlayNetwork")];
+  const hosts = [...record.hosts, ...config.hosts];
+  const hasTutorialMember = hosts.some(({ name }) => members.includes(`etcd-${name}`));
+  const hasTutorialNames = hasTutorialMember || networks.includes(DEMO);
+  return hasTutorialNames ? { ...config, derivesNames: false } : config;
 }
 
 /**

@@ -1,3 +1,4 @@
+import * as z from "zod";
 import type { StoredResource } from "../../components/internal/index.ts";
 
 /**
@@ -44,3 +45,11 @@ export const lastOutputs = (state: State): Outputs | undefined =>
  * connections. Returns undefined if no update has recorded the ids yet.
  */
 export const probeImagesIn = (state: State): unknown => outputsOf(state, PROBE_IMAGES_TYPE)?.images;
+
+const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nullish();
+
+/** Returns the labels of a Docker object in the state, and no labels for any other resource. */
+export function recordedLabels({ type, outputs }: StoredResource): Record<string, string> {
+  const labels = type.startsWith("docker:") ? Labels.parse(outputs?.labels) : undefined;
+  return Object.fromEntries((labels ?? []).map(({ label, value }) => [label, value]));
+}

@@ -1,12 +1,10 @@
+import { digest, type Identity, objectName } from "../../components/internal/index.ts";
 import {
-  digest,
-  type Identity,
-  nameOf,
-  objectName,
-  type StoredResource,
-} from "../../components/internal/index.ts";
-import { DEMO } from "../checks/overlayNames.ts";
-import type { HostRecord } from "./hostRecord.ts";
+  type SwarmCounterNames,
+  TUTORIAL_COUNTER,
+  TUTORIAL_SUBNET,
+} from "../checks/overlayNames.ts";
+import type { Labs, OverlayLab } from "./placement.ts";
 import type { Config } from "./resolved.ts";
 
 // The names of what the labs `etcd`, `overlay` and `swarm` create on hosts. Environments share the
@@ -25,30 +23,28 @@ export const derivesNewNames = ({ stack }: Identity, hostCount: number): boolean
   hostCount > 0 && !TUTORIAL_STACKS.includes(stack);
 
 /** Returns the name on the hosts of the object that the tutorial calls `base`. */
-export function nameOnHosts({ identity, derivesNames }: Naming, base: string): string {
-  if (!derivesNames) return base;
+export const nameOnHosts = ({ identity, derivesNames }: Naming, base: string): string =>
+  derivesNames ? derivedName(identity, base) : base;
+
+/** The derived names contain `swarm`, because the labs `counter` and `ports` have the same bases. */
+export function swarmCounterNames({ identity, derivesNames }: Naming): SwarmCounterNames {
+  if (!derivesNames) return TUTORIAL_COUNTER;
+  const named = (base: string) => derivedName(identity, `swarm-${base}`);
+  const { redis, web, volume } = TUTORIAL_COUNTER;
+  return { redis: named(redis), web: named(web), volume: named(volume) };
+}
+
+/** A swarm has no two overlays with one subnet, so the default subnet is derived like a name. */
+export function overlaySubnetOf(config: Naming & Labs, lab: OverlayLab): string {
+  const { overlay, swarm } = config.settings;
+  if (lab === "overlay") return overlay.network;
+  return swarm.network ?? (config.derivesNames ? swarm.derivedNetwork : TUTORIAL_SUBNET);
+}
+
+function derivedName(identity: Identity, base: string): string {
   const name = objectName(identity, base);
   const label = name.replace(/[^A-Za-z0-9]/g, "-");
   if (label === name && name.length <= MAX_NAME_LENGTH) return name;
   const suffix = `-${digest(name)}`;
   return label.slice(0, MAX_NAME_LENGTH - suffix.length) + suffix;
-}
-
-/**
- * Keeps the tutorial's names for an environment that runs with them, because a new name would
- * replace an etcd member, a network or a volume.
- */
-export function withRecordedNames(
-  config: Config,
-  state: readonly StoredResource[],
-  record: HostRecord,
-): Config {
-  const namesOf = (component: string) =>
-    state.filter(({ type }) => type === `dockernet:index:${component}`).map(nameOf);
-  const members = namesOf("EtcdMember");
-  const networks = [...namesOf("SwarmNetwork"), ...namesOf("OverlayNetwork")];
-  const hosts = [...record.hosts, ...config.hosts];
-  const hasTutorialMember = hosts.some(({ name }) => members.includes(`etcd-${name}`));
-  const hasTutorialNames = hasTutorialMember || networks.includes(DEMO);
-  return hasTutorialNames ? { ...config, derivesNames: false } : config;
 }

@@ -1,11 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { logInfo, ownIdentity } from "../../components/forLabs.ts";
 import { DEFAULT_ENGINE } from "../../components/internal/index.ts";
 import { chosenOrigin } from "../../toolchain/environment.ts";
 import { parseConfig, settingPaths, settingsError } from "./config.ts";
 import type { StackConfig } from "./displaced.ts";
 import { engineSettingProblem } from "./engineSetting.ts";
-import { usesLocalEngine } from "./hostNeeds.ts";
 import { withPreset } from "./presets.ts";
 import { changedValues, writtenSettings } from "./written.ts";
 
@@ -18,7 +16,7 @@ import { changedValues, writtenSettings } from "./written.ts";
  * `pulumi:disable-default-providers`), and some components also read environment variables.
  */
 export function readConfig(): StackConfig {
-  const identity = ownIdentity();
+  const identity = { project: pulumi.getProject(), stack: pulumi.getStack() };
   const prefix = `${identity.project}:`;
   const all = pulumi.runtime.allConfig();
   const engine = process.env.DOCKER_HOST || DEFAULT_ENGINE;
@@ -32,9 +30,7 @@ export function readConfig(): StackConfig {
     .map(([key, value]) => [key.slice(prefix.length), value] as const);
   const settings = withPreset(identity.stack, Object.fromEntries(raw));
   const secret = process.env.PULUMI_CONFIG_SECRET_KEYS?.includes(`"${prefix}`) === true;
-  const origin = chosenOrigin();
-  const config = parseConfig(identity, settings, origin, engine);
-  if (origin === undefined && usesLocalEngine(config)) void logInfo(NO_ORIGIN);
+  const config = parseConfig(identity, settings, chosenOrigin(), engine);
   return {
     ...config,
     secret,
@@ -52,7 +48,3 @@ export const cliHidesOutputs = (): boolean =>
 
 /** False if the `lab` command has started the run, which prints a summary of its own. */
 export const wantsSummary = (): boolean => process.env.DOCKERNET_NO_SUMMARY !== "true";
-
-const NO_ORIGIN =
-  "images come from Docker Hub, since DOCKERNET_IMAGES is not set; if no registry is reachable, " +
-  "npm run setup builds them from Debian packages";

@@ -1,10 +1,8 @@
-import * as z from "zod";
 import { MACHINE_LABEL, nameIn, type StoredResource } from "../../components/internal/index.ts";
 import { LOCAL } from "../values/fields.ts";
+import { recordedLabels } from "./lastOutputs.ts";
 import { machineOf } from "./placement.ts";
 import type { Config } from "./resolved.ts";
-
-const Labels = z.array(z.object({ label: z.string(), value: z.string() })).nullish();
 
 /**
  * Returns an error message if the settings would move the redis container of the lab `counter` to
@@ -18,8 +16,7 @@ export function redisMoveProblem(
     ({ type, urn }) => type === "docker:index/volume:Volume" && nameIn(urn) === "hit-counter-hits",
   );
   if (!volume || !config.labs.includes("counter")) return undefined;
-  const labels = Labels.parse(volume.outputs?.labels);
-  const was = labels?.find(({ label }) => label === MACHINE_LABEL)?.value ?? LOCAL;
+  const was = recordedLabels(volume)[MACHINE_LABEL] ?? LOCAL;
   const { redisHost } = config.settings.counter;
   const now = redisHost === LOCAL ? LOCAL : machineOf(config, redisHost);
   if (was === now) return undefined;

@@ -16,6 +16,8 @@ export interface Config {
   readonly publishAddress: string;
   readonly guardPorts: boolean;
   readonly shortOutputs: boolean;
+  /** True if the settings file began as a file of the repository. */
+  readonly isShipped: boolean;
   /**
    * True if any dockernet setting is a Pulumi secret. Pulumi does not report which value inside a
    * map is the secret, so every value that could be secret is then treated as a secret: the

@@ -68,6 +68,13 @@ export const Settings = z.strictObject({
       "Whether the stack's outputs leave out `checks`, `topology` and `hosts`, which `lab` reads from the state. " +
         "An update then prints `notes` as a message, in full",
     ),
+  shipped: z
+    .boolean(expected("true or false"))
+    .default(false)
+    .describe(
+      "Marks the files of `dev` and `prod`. Such a file is refused if it would take a lab or a host " +
+        "away from an environment that has run without the mark",
+    ),
   ...LAB_SHAPE,
   hosts: z
     .array(host, expected("a list of hosts"))

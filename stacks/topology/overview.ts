@@ -5,7 +5,6 @@ import {
   parseNodeId,
   stripControlCharacters,
 } from "../../components/internal/index.ts";
-import { SERVICES } from "../labs/swarm/checks.ts";
 import { Topology, type TopologyLink, type TopologyNode } from "./topology.ts";
 
 /** The kinds of objects that a host's block lists, in the block's order, with their labels. */
@@ -46,9 +45,9 @@ function hostBlock(topology: Topology, host: TopologyNode): string[] {
   return block(address === undefined ? host.name : `${host.name} (${address})`, lines);
 }
 
-/** A service has a node in the topology for its task on each host. */
-const isServiceTask = ({ kind, lab, name }: TopologyNode): boolean =>
-  kind === "container" && lab === "swarm" && Object.values<string>(SERVICES).includes(name);
+/** A service of the swarm's hit counter has a node in the topology for its task on each host. */
+const isServiceTask = ({ kind, lab, facts }: TopologyNode): boolean =>
+  kind === "container" && lab === "swarm" && (facts.image === "web" || facts.image === "redis");
 
 function servicesBlock(topology: Topology): string[] {
   const tasks = topology.nodes.filter(isServiceTask);

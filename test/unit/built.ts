@@ -1,7 +1,7 @@
 import { BUILDS } from "../../index.ts";
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
-import { withApplication } from "../../stacks/settings/application.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
+import { fitToState } from "../../stacks/settings/fitToState.ts";
 import { withoutStackTraces } from "../support/stackTraces.ts";
 import { recordRequests, recordResources, settled } from "./mocks.ts";
 import { COMPATIBLE_LABS } from "./together.ts";
@@ -21,7 +21,7 @@ export async function buildWithMocks(
   images = "debian",
 ) {
   const identity = { project: "dockernet", stack };
-  const config = withApplication(parseConfig(identity, raw, images), []);
+  const config = fitToState(parseConfig(identity, raw, images), []);
   const seen = await recordResources(identity);
   const requests = recordRequests();
   const outputs = await withoutStackTraces(async () => {

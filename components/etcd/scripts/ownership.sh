@@ -80,7 +80,7 @@ check_neighbor() {
     holder="the cluster $token"
     if [ -n "$environment" ]; then holder="environment $environment"; fi
     holder=$(print_printable "${1##*/dockernet-etcd-} of $holder") || exit
-    refuse "port ${socket#*:} belongs to the etcd member $holder; choose another port, or remove that member first"
+    refuse "port ${socket#*:} belongs to the etcd member $holder; choose another port"
   done
 }
 

@@ -14,6 +14,7 @@ import { errorTail } from "../../internal/util/run.ts";
 import type { SshHost } from "../machines/host.ts";
 import { checkOnce } from "./checkOnce.ts";
 import { sessionOf } from "./commandLogin.ts";
+import { scriptLoginOf } from "./hostSessions.ts";
 import { identifyVm } from "./serials/identify.ts";
 
 // Judges the first login to a host, before the providers try the same login for each step.
@@ -89,5 +90,17 @@ export async function refuseRejectedLogin(use: Use): Promise<void> {
     if (found.level === "problem") return message;
     await logWarning(`up will fail, unless a dependency mends this first: ${message}`);
     return undefined;
+  });
+}
+
+/** Throws if a host that waits for no resource rejects the login of its scripts. */
+export async function refuseRejectedHost(host: SshHost): Promise<void> {
+  const login = await scriptLoginOf(host);
+  await refuseRejectedLogin({
+    host,
+    name: host.name,
+    login,
+    runsScripts: true,
+    waitsForOthers: false,
   });
 }

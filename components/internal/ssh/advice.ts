@@ -37,10 +37,11 @@ export function adviceOn(login: PinnedLogin, response: LoginResponse): Finding |
   const where = account === login ? "" : "at the jump host, ";
   const what = `${where}${reason.replace(/\.$/, "")}`;
   if (kind === "refuses") return problem("ssh", what, REFUSED_CONNECTION_ADVICE);
+  const setting = account === login ? "hostKey" : "the jump host's hostKey";
   if (kind === "other key")
     return problem("host-key", what, {
       why: "the machine was replaced or reinstalled, its key was rotated, or the connection is intercepted",
-      fix: "read /etc/ssh/ssh_host_ed25519_key.pub on that machine, and set hostKey to that key",
+      fix: `read /etc/ssh/ssh_host_ed25519_key.pub on that machine, and set ${setting} to that key`,
     });
   if (kind === "no shell")
     return problem("login-shell", what, `set the right user. Or ${LOGIN_SHELL_FIX}`);

@@ -6,8 +6,8 @@ import { askToProceed } from "../terminal/confirm.ts";
 import { indentedJson } from "../terminal/json.ts";
 import { outliveReader } from "../terminal/pipe.ts";
 import { resultTable, tally } from "../terminal/results.ts";
+import { listed, numbered } from "../terminal/steps.ts";
 import { type RecoveryResult, recover } from "./run.ts";
-import { listed, numbered } from "./steps.ts";
 
 interface Options {
   readonly yes?: true;

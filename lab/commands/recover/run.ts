@@ -13,7 +13,7 @@ import type { CheckResult } from "../../verify/checks/verify.ts";
 import type { Outputs } from "../../verify/declared/outputs.ts";
 import { foreignObjectFindings } from "../../verify/findings/foreign.ts";
 import { verifyWithProgress } from "../terminal/progress.ts";
-import { carryOut } from "./steps.ts";
+import { carryOut } from "../terminal/steps.ts";
 
 const RETRY_PAUSE_MS = 10_000;
 /**

@@ -4,7 +4,7 @@ import { LabError } from "../../hosts/errors.ts";
 import { planRecovery, type RecoveryPlan, type RecoveryRequest } from "../../recovery/plan.ts";
 import { answerTo, askToProceed, isAtTerminal } from "../terminal/confirm.ts";
 import { outliveReader } from "../terminal/pipe.ts";
-import { carryOut, numbered } from "./steps.ts";
+import { carryOut, numbered } from "../terminal/steps.ts";
 
 interface Options extends RecoveryRequest {
   readonly yes?: true;

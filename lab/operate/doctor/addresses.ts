@@ -6,7 +6,6 @@ import {
   ok,
   operands,
   overlap,
-  ownerOf,
   problem,
   readFacts,
   type Shell,
@@ -14,7 +13,8 @@ import {
   shellScript,
   skipped,
 } from "../../../components/internal/index.ts";
-import { hostInterfaces } from "../../../stacks/environment/unlabelled.ts";
+import { overlaySubnetOf } from "../../../stacks/settings/names.ts";
+import { obstacleFacts, obstaclesIn } from "../../../stacks/settings/obstacles.ts";
 import { publishAddressOn } from "../../../stacks/settings/placement.ts";
 import { type Reservation, reservationsOn } from "../../../stacks/settings/reservations.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
@@ -22,17 +22,11 @@ import type { HostName } from "../../../stacks/topology/parts.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 
 const TIMEOUT_MS = 10_000;
-/**
- * The time limit, in seconds, for one query to the Docker engine during a component's read-only
- * preflight checks (look.sh).
- */
-export const LOOK_SEC = "6";
-const RESERVATION = new URL("../../../components/network/scripts/reservation.sh", import.meta.url);
 
 /**
  * Returns a script that prints which of the names, subnets and ports that the environment needs on
  * a host are already taken. `moreSubnets` lists additional subnets to test for conflicts.
- * {@link addressConflictsOf} parses the output.
+ * {@link obstaclesIn} parses the output.
  */
 export function reservationFacts(
   config: Config,
@@ -40,26 +34,12 @@ export function reservationFacts(
   moreSubnets: readonly string[] = [],
 ): FactScript {
   const { subnets, ports, names } = reservationsOn(config, on);
-  return {
-    script: RESERVATION,
-    variables: {
-      OWNER: ownerOf(config.identity),
-      INTERFACES: hostInterfaces(config.identity).join(" "),
-      SUBNETS: [...subnets.map(({ value }) => value), ...moreSubnets].join(" "),
-      PORTS: ports.map(({ value }) => `${publishAddressOn(config, on)}:${value}`).join(" "),
-      NAMES: names.join(" "),
-      LOOK_SEC,
-    },
-    call: "(obstacles && echo complete) | sed 's/^/obstacle /'",
-  };
+  return obstacleFacts(config.identity, {
+    names,
+    subnets: [...subnets.map(({ value }) => value), ...moreSubnets],
+    ports: ports.map(({ value }) => `${publishAddressOn(config, on)}:${value}`),
+  });
 }
-
-/**
- * Extracts the descriptions of name, subnet and port conflicts from a host's facts. Each key names
- * the thing that is taken: `container/NAME`, `subnet/CIDR` or `port/ADDRESS:PORT`.
- */
-export const addressConflictsOf = (facts: Facts): Facts =>
-  readFacts(facts.all("obstacle").join("\n"));
 
 /**
  * Checks that the names, subnets and ports of an environment are free on the workstation, with the
@@ -71,7 +51,7 @@ export async function inspectLocalAddresses(config: Config): Promise<Finding[]> 
     timeoutMs: TIMEOUT_MS,
     input: shellScript([obstacles]),
   });
-  return judgeAddresses(config, addressConflictsOf(readFacts(printed ?? "")));
+  return judgeAddresses(config, obstaclesIn(readFacts(printed ?? "")));
 }
 
 /** Turns name, subnet and port conflicts into findings that name the setting to change. */
@@ -80,7 +60,7 @@ export function judgeAddresses(config: Config, obstacles: Facts, on?: HostName):
   const reservations = reservationsOn(config, on);
   const publishAddress = publishAddressOn(config, on);
   const { lab } = config.nodes;
-  const { network } = config.settings[lab];
+  const network = overlaySubnetOf(config, lab);
   const judge = (
     { setting, value }: Reservation<string | number>,
     id: "subnet" | "port",

@@ -22,7 +22,8 @@ import type { LabName } from "../../../stacks/labs/index.ts";
 import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { clusterSettings } from "../../../stacks/settings/etcdCluster.ts";
 import { hostEngine, peersOf } from "../../../stacks/settings/hostNeeds.ts";
-import { nameOnHosts } from "../../../stacks/settings/names.ts";
+import { nameOnHosts, overlaySubnetOf } from "../../../stacks/settings/names.ts";
+import { LOOK_SEC, obstaclesIn } from "../../../stacks/settings/obstacles.ts";
 import { type OverlayLab, overlayOf } from "../../../stacks/settings/placement.ts";
 import type { Config } from "../../../stacks/settings/resolved.ts";
 import type { HostSettings } from "../../../stacks/values/fields.ts";
@@ -35,7 +36,7 @@ import {
 } from "../../hosts/etcd/certificates.ts";
 import { remountAdvice } from "../../hosts/remount.ts";
 import { runOrDiagnoseSsh } from "./access.ts";
-import { addressConflictsOf, judgeAddresses, LOOK_SEC, reservationFacts } from "./addresses.ts";
+import { judgeAddresses, reservationFacts } from "./addresses.ts";
 import { judgeDirectRouting } from "./directRouting.ts";
 import { engineGone, judgeEngine } from "./engine.ts";
 import { inspectEngineAccess } from "./engineAccess.ts";
@@ -118,12 +119,12 @@ export async function inspectPlannedHost(
   if (hasEngine) findings.push(...(await inspectEngineAccess(config, host.name, host.access)));
   for (const lab of checkedLabs(host.labs))
     findings.push(...judgeChecks(facts, lab, storeEngineFix));
-  if (overlay) findings.push(...judgeOverlaySubnet(addressConflictsOf(facts), config, overlay));
+  if (overlay) findings.push(...judgeOverlaySubnet(obstaclesIn(facts), config, overlay));
   findings.push(...judgeDirectRouting(facts, config, host.name));
   // Skip the search for name, subnet and port conflicts on a host without an engine, where `up`
   // does that search after installing Docker.
   if (usesEngine && !hangs && !isBare(facts))
-    findings.push(...judgeAddresses(config, addressConflictsOf(facts), host.name));
+    findings.push(...judgeAddresses(config, obstaclesIn(facts), host.name));
   if (usesEngine) findings.push(...judgeNoise(host.access, entered.noise));
   // The address in etcd's certificate is not checked, because `up` issues a new certificate if the
   // host's address changes.
@@ -182,7 +183,7 @@ function engineScripts(config: Config, { name, address, labs, access }: PlannedH
     scripts.push(checksOf("swarm", "swarm/cluster/node.sh", "engine address", swarm));
   if (overlay === "overlay")
     scripts.push(checksOf("store", "overlay/engine/engine.sh", "engine settings", limit));
-  scripts.push(reservationFacts(config, name, overlay ? [config.settings[overlay].network] : []));
+  scripts.push(reservationFacts(config, name, overlay ? [overlaySubnetOf(config, overlay)] : []));
   return scripts;
 }
 
@@ -304,7 +305,7 @@ const fixesIn = (
     programs: "install iproute2 and util-linux",
     supervisor: `set dockernet:${lab}.supervisor: nohup`,
     address: ADDRESS_FIX,
-    owner: "set dockernet:hosts to other hosts, or work in the environment that owns the member",
+    owner: `set other ports in dockernet:${lab}, or work in the environment that owns the member`,
     ports: `set a free port in dockernet:${lab}.clientPort, peerPort or metricsPort, or stop what listens on the port; for Debian's own etcd: systemctl disable --now etcd`,
     package: `set dockernet:${lab}.archive.version, for example to ${DEFAULT_VERSION}`,
     archive:
@@ -362,7 +363,7 @@ function judgeNoise({ user, address }: HostAccess, noise: string): Finding[] {
 }
 
 const judgeOverlaySubnet = (obstacles: Facts, config: Config, lab: OverlayLab): Finding[] =>
-  obstacles.all(`subnet/${config.settings[lab].network}`).map((what) =>
+  obstacles.all(`subnet/${overlaySubnetOf(config, lab)}`).map((what) =>
     problem(`${lab}-subnet`, what, {
       why:
         "containers on the overlay could not reach those addresses, " +

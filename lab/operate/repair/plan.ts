@@ -28,6 +28,7 @@ import { outputsIn, readOutputs } from "../state/outputs.ts";
 import { type Deployment, NO_STACK, readExport } from "../state/stackExport.ts";
 import { up } from "../state/up.ts";
 import { driftSteps } from "./drifted.ts";
+import { newClusterStep, planDiskLoss } from "./emptiedHosts.ts";
 import { endpointSteps } from "./endpoints.ts";
 import { forwardingSteps } from "./forwarding.ts";
 import { hasUnfinishedContainer, moveStep, refreshStep, restoreStateStep } from "./interrupted.ts";
@@ -95,29 +96,34 @@ async function planAfter(
   const undoDrill = afterDrill ? undefined : stepToEndDrill(environment);
   if (undoDrill) return { ...EMPTY_PLAN, steps: [undoDrill] };
 
+  // Every later step runs `pulumi`, which cannot work with the records of an emptied host.
+  const diskLoss = await planDiskLoss(environment);
+  const forgetting = diskLoss?.steps ?? [];
+  const preparing = [...deadRun, ...forgetting, ...halfDone];
   if (from !== undefined) {
     const continuing = await survivorSteps(environment, await readOutputs(environment), from);
-    return planWithoutChecks(environment, [...deadRun, ...halfDone, ...continuing]);
+    return planWithoutChecks(environment, [...preparing, ...continuing]);
   }
+  if (diskLoss?.loss.etcdSurvivors?.length === 0)
+    return planWithoutChecks(environment, [...preparing, newClusterStep(environment)]);
 
   const outputs = outputsIn(environment, state.resources);
   // If this release cannot parse the stack outputs, the declared containers and networks are
   // unknown. There is then no way to tell which objects outside the Pulumi state have conflicting
   // names, so remove nothing.
-  if (outputs === "unknown-format")
-    return planWithoutChecks(environment, [...deadRun, ...halfDone]);
+  if (outputs === "unknown-format") return planWithoutChecks(environment, preparing);
   if (outputs === "none") {
     const unrecorded = await stepsForUnrecorded(environment, state, undefined);
-    return planWithoutChecks(environment, [...deadRun, ...unrecorded, ...halfDone]);
+    return planWithoutChecks(environment, [...deadRun, ...forgetting, ...unrecorded, ...halfDone]);
   }
 
   const lostQuorum = await quorumLossNeedingUser(environment, outputs);
   if (lostQuorum) {
     // Members without data are normal in a cluster whose first `up` was interrupted.
-    if (!hasHadQuorum(state.resources))
-      return planWithoutChecks(environment, [...deadRun, ...halfDone]);
+    if (!hasHadQuorum(state.resources)) return planWithoutChecks(environment, preparing);
     return { ...EMPTY_PLAN, first: [lostQuorum] };
   }
+  if (forgetting.length > 0) return planWithoutChecks(environment, preparing);
 
   return planFromChecks(environment, state, outputs, { deadRun, halfDone });
 }

@@ -7,7 +7,7 @@ import type { Outputs } from "../../verify/declared/outputs.ts";
 import { memberNamed } from "../../verify/findings/host.ts";
 import { judgeQuorum, memberStatesOf, membersInState } from "../doctor/quorum.ts";
 import { goneHosts, hostsOfSettings } from "../state/logins.ts";
-import { pulumi } from "../state/pulumi.ts";
+import { upBeforeRefresh } from "../state/up.ts";
 import { backUpBeforeRepair, divergence, memberSessions } from "./members.ts";
 
 const askMembers = (environment: string, outputs: Outputs) =>
@@ -86,8 +86,8 @@ export async function survivorSteps(
       what: `writes that never reached ${survivor} will be lost`,
       fix: `the cluster goes on with the data of ${survivor}; members with other data keep a copy, and join anew`,
       repair: async () => {
-        if ((await pulumi(environment, ["up"], { DOCKERNET_CONTINUE_FROM: survivor })) === 0)
-          return;
+        const code = await upBeforeRefresh(environment, { DOCKERNET_CONTINUE_FROM: survivor });
+        if (code === 0) return;
         throw new LabError(
           `pulumi up failed; fix its errors above, then run npm start -- ${environment}`,
         );

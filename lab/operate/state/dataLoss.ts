@@ -15,7 +15,10 @@ const HOLDERS: readonly (readonly [urn: RegExp, label: (name: string) => string]
   [/:PracticeVm\$.*:Command::docker-node\d+$/, (name) => `everything on the practice node ${name}`],
   // Exclude the volumes of a Compose project, because Pulumi never deletes those volumes.
   [/(?<!:ComposeProject\$)docker:index\/volume:Volume::/, (name) => `the volume ${name}`],
-  [/:EtcdMember\$.*:Command::etcd-([^@]+)@\1$/, (name) => `etcd's data on ${name.split("@")[1]}`],
+  [
+    /:EtcdMember\$.*:remote:Command::etcd-[^@]+@[^@]+$/,
+    (name) => `etcd's data on ${name.split("@")[1]}`,
+  ],
   [
     /:SwarmCluster\$.*:Command::swarm-([^@]+)@\1$/,
     (name) => `the swarm's data on ${name.split("@")[1]}`,

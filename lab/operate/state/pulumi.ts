@@ -25,20 +25,8 @@ export async function pulumi(
   await forgetGoneEngines(environment, { isConfirmed: true });
   const refreshes = args[0] === "refresh" || args.includes("--refresh");
   if (refreshes) await adoptLogins(environment, "refresh");
-  return pulumiOnAnyEngine(
-    environment,
-    args[0] === "up" && !refreshes ? [...args, "--exclude", MISSING_STEPS] : args,
-    env,
-  );
+  return pulumiOnAnyEngine(environment, args, env);
 }
-
-/**
- * A URN pattern for the `NAME-missing` helper resources of containers, which fail an update if
- * their container no longer exists. The `lab` command excludes these resources from an update
- * without a refresh, because such an update only prepares the hosts for a later update with a
- * refresh.
- */
-export const MISSING_STEPS = "**:Container$command:local:Command::*-missing";
 
 /**
  * True if the environment's stack exists. Also true if the state is unreadable, which the next

@@ -21,18 +21,40 @@ export async function up(environment: string): Promise<number> {
     const excluded = urnsOf(unreached).flatMap((urn) => ["--exclude", urn]);
     const refreshCode = await pulumi(environment, ["refresh", ...excluded]);
     if (refreshCode !== 0) return refreshCode;
-    const code = await updateHosts(environment);
-    if (code !== 0) return code;
+    const { code, needsRefresh } = await updateHosts(environment, unreached);
+    if (code !== 0 && !needsRefresh) return code;
   }
   return pulumi(environment, ["up", "--refresh"]);
 }
 
 /**
- * Runs `pulumi up` without a refresh, to bring unreachable Docker engines back. A reinstalled
- * engine lacks the networks recorded in the state, so creating a container on those networks may
- * fail. The update still counts as successful if all engines respond afterwards.
+ * Runs `pulumi up` with the given variables, and returns the exit code. A refresh follows only if
+ * the update needs one, because an engine hangs while its cluster store has no quorum.
  */
-async function updateHosts(environment: string): Promise<number> {
+export async function upBeforeRefresh(
+  environment: string,
+  env: NodeJS.ProcessEnv,
+): Promise<number> {
+  const { code, needsRefresh } = await updateHosts(environment, [], env);
+  return needsRefresh ? pulumi(environment, ["up", "--refresh"], env) : code;
+}
+
+interface HostsUpdate {
+  readonly code: number;
+  /** True if the update has failed, and all engines answer, so that a refresh can mend the state. */
+  readonly needsRefresh: boolean;
+}
+
+/**
+ * Runs `pulumi up` without a refresh, to bring unreachable Docker engines back. A reinstalled
+ * engine lacks the objects recorded in the state, which fails the update, perhaps before the other
+ * engines are back. So the update is repeated for as long as it brings an engine back.
+ */
+async function updateHosts(
+  environment: string,
+  unreached: readonly StoredResource[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<HostsUpdate> {
   let isInterrupted = false;
   const onSignal = (signal: NodeJS.Signals): void => {
     isInterrupted = true;
@@ -40,11 +62,15 @@ async function updateHosts(environment: string): Promise<number> {
     // handles the signal, so this listener must exit the process.
     if (process.listenerCount(signal) === 1) process.exit(INTERRUPTED);
   };
-  const code = await handlingSignals(onSignal, () => pulumi(environment, ["up"]));
-  if (code === 0 || isInterrupted || (await onUnreachedEngines(environment)).length > 0)
-    return code;
-  console.log("\nAll engines answer now. Updating again, with a refresh.\n");
-  return 0;
+  const code = await handlingSignals(onSignal, () => pulumi(environment, ["up"], env));
+  if (code === 0 || isInterrupted) return { code, needsRefresh: false };
+  const stillUnreached = await onUnreachedEngines(environment);
+  if (stillUnreached.length === 0) {
+    console.log("\nAll engines answer now. Updating again, with a refresh.\n");
+    return { code, needsRefresh: true };
+  }
+  if (stillUnreached.length >= unreached.length) return { code, needsRefresh: false };
+  return updateHosts(environment, stillUnreached, env);
 }
 
 /**

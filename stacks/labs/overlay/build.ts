@@ -1,7 +1,7 @@
 import { appendToChain, engineChainKey } from "../../../components/host/index.ts";
 import { ClusterStoreEngine, OverlayNetwork } from "../../../components/index.ts";
 import { GWBRIDGE, lastHostAddress, ownerOf } from "../../../components/internal/index.ts";
-import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
+import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlayNames.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import { BUILT_IN_NETWORKS, type Lab, TINY } from "../../environment/lab.ts";
 import { containerHost, isAlive } from "../../environment/labHosts.ts";
@@ -59,12 +59,13 @@ export function buildOverlay(
   });
 
   // One engine creates the overlay network, and the other engines read the network from etcd.
+  const networkName = shared.nameOnHosts(DEMO);
   const demo = new OverlayNetwork(
-    DEMO,
-    { networkName: DEMO, subnet, mtu, engines, clusterToken, labels: lab.labels },
+    networkName,
+    { networkName, subnet, mtu, engines, clusterToken, labels: lab.labels },
     inLab,
   );
-  const network = { name: DEMO, networkName: demo.networkName, beside: GWBRIDGE };
+  const network = { name: networkName, networkName: demo.networkName, beside: GWBRIDGE };
   // Containers get static addresses, because after a host is lost the engines keep sending packets
   // for its containers' addresses to that host, so the addresses must not be reused elsewhere. The
   // addresses come from the top of the subnet, because Docker allocates from the bottom.
@@ -78,13 +79,10 @@ export function buildOverlay(
     return { ...containerHost(lab, host, tiny, demo.networkName), number: host.number };
   });
   const containers = places.map((place) => {
-    const name = overlayContainer(place.number);
-    lab.container(
-      name,
-      { ...TINY, hostname: name, network, address: addressAt(place.number) },
-      place,
-    );
-    return { container: name, on: place.on };
+    const base = overlayContainer(place.number);
+    const address = addressAt(place.number);
+    const { name } = lab.container(base, { ...TINY, hostname: base, network, address }, place);
+    return { base, place: { container: name, on: place.on } };
   });
   // Add a container outside the overlay network, to check that it cannot reach the overlay
   // containers.
@@ -95,15 +93,16 @@ export function buildOverlay(
   // restart the Docker engines.
   for (const { ssh } of hosts) appendToChain(engineChainKey(ssh), demo);
 
+  const outsider = shared.nameOnHosts(OUTSIDER);
   const alive = hosts.filter(isAlive);
   lab.record(
     ...etcdClusterParts(members),
     clusterStorePart(members),
-    ...overlayNetworkParts(DEMO, subnet, alive),
+    ...overlayNetworkParts(networkName, subnet, alive),
   );
   return {
     ...outputs,
     overlay: lab.offer(network, (index) => addressAt(MAX_HOSTS + index)),
-    checks: overlayChecks(members, containers, OUTSIDER),
+    checks: overlayChecks(members, { network: networkName, containers, outsider }),
   };
 }

@@ -1,36 +1,28 @@
-import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";
+import { type OverlayObjects, overlayNetworkChecks } from "../../checks/overlay.ts";
+import type { ContainerOnHost } from "../../checks/overlayNames.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import type { LabMember } from "../../topology/ofComponents.ts";
 import { etcdChecks, memberFields } from "../etcd/checks.ts";
 
-/**
- * Returns the checks of the lab `overlay`. Expects an etcd member and an overlay container on each
- * host, and the container `outsider`, which is not on the overlay network, on the first host.
- */
-export function overlayChecks(
-  members: readonly LabMember[],
-  containers: readonly ContainerOnHost[],
-  outsider: string,
-): LabCheck[] {
-  const [first, second] = containers;
+/** Returns the checks of the lab `overlay`, which has an etcd member on each host. */
+export function overlayChecks(members: readonly LabMember[], objects: OverlayObjects): LabCheck[] {
+  const { network } = objects;
+  const [first, second] = objects.containers;
+  const hosts = members.map(({ on, address }) => ({ name: on, address }));
   return [
-    ...overlayNetworkChecks(
-      members.map(({ on: name, address }) => ({ name, address })),
-      containers,
-      outsider,
-    ),
+    ...overlayNetworkChecks(hosts, objects),
     ...etcdChecks(members),
     ...members.map(storeCheck),
     ...members.map(
       (member): LabCheck => ({
         id: `9.6-stored-${member.on}`,
-        title: `the key of ${DEMO} in ${member.on}'s etcd holds the id that its engine shows`,
+        title: `the key of ${network} in ${member.on}'s etcd holds the id that its engine shows`,
         kind: "stored",
         ...memberFields(member),
-        network: DEMO,
+        network,
       }),
     ),
-    ...(first && second ? [duplicateCheck(first, second)] : []),
+    ...(first && second ? [duplicateCheck(first.place, second.place, network)] : []),
   ];
 }
 
@@ -42,12 +34,16 @@ const storeCheck = ({ on: name, address, clientPort }: LabMember): LabCheck => (
   expect: { store: `etcd://${address}:${clientPort}`, advertise: `${address}:2375` },
 });
 
-const duplicateCheck = (first: ContainerOnHost, second: ContainerOnHost): LabCheck => ({
+const duplicateCheck = (
+  first: ContainerOnHost,
+  second: ContainerOnHost,
+  network: string,
+): LabCheck => ({
   id: "9.7-duplicate",
   title: `a second ${first.container}, on ${second.on}, is refused: names are unique on the whole network`,
   kind: "duplicate",
   on: second.on,
-  network: DEMO,
+  network,
   container: first.container,
   holder: first.on,
 });

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { engineSourceProblem } from "../../../components/host/index.ts";
 import { expected, text } from "../../../components/internal/index.ts";
+import { TUTORIAL_SUBNET } from "../../checks/overlayNames.ts";
 import { engineArchive, MAX_HOSTS, mtu, nodeSlowness, subnetSchema } from "../../values/fields.ts";
 import { BRIDGE_LAB_NEEDS, describeLab } from "../describe.ts";
 import { CLUSTER_SETTINGS } from "../etcd/description.ts";
@@ -18,7 +19,7 @@ const settings = z.strictObject({
     .default("container")
     .describe("Kind of practice node"),
   slowness: nodeSlowness,
-  network: subnetSchema(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
+  network: subnetSchema(8, 28).default(TUTORIAL_SUBNET).describe("Subnet of the overlay network"),
   mtu,
   engine: engineArchive.optional(),
   listen: z

@@ -30,13 +30,15 @@ export function buildPorts(
     healthcheck: "curl -fsS -o /dev/null http://127.0.0.1:80/",
     capabilities: CAPABILITIES,
   } satisfies ContainerSettings;
-  const unpublished = lab.container("web-unpublished", { ...nginx, aliases: ["web-unpublished"] });
+  const unpublished =
+    settings.unpublished &&
+    lab.container("web-unpublished", { ...nginx, aliases: ["web-unpublished"] });
   const web = lab.container("web", { ...nginx, aliases: ["web"], publish });
 
   return {
     ...directionsTo("web", on, publish.port),
     checks: [
-      ...unpublishedChecks(unpublished.name),
+      ...(unpublished ? unpublishedChecks(unpublished.name) : []),
       ...publishedChecks(web.name, publishAddress, publish.port),
     ],
   };

@@ -4,7 +4,7 @@ import { REDIS, WEB } from "../../../components/container/index.ts";
 import { labelList } from "../../../components/forLabs.ts";
 import { SwarmCluster, SwarmNetwork, SwarmService } from "../../../components/index.ts";
 import { GWBRIDGE } from "../../../components/internal/index.ts";
-import { DEMO, OUTSIDER, overlayContainer } from "../../checks/overlay.ts";
+import { DEMO, OUTSIDER, overlayContainer, TUTORIAL_COUNTER } from "../../checks/overlayNames.ts";
 import type { LabOutputs } from "../../checks/schema.ts";
 import {
   BUILT_IN_NETWORKS,
@@ -22,8 +22,8 @@ import { EVERY_ADDRESS } from "../../values/fields.ts";
 import { isSwarmPublished } from "../../values/publishing.ts";
 import { settingInput } from "../../values/secrets.ts";
 import type { LabSettings } from "../index.ts";
-import { SERVICES, STORE_LABEL, swarmChecks } from "./checks.ts";
-import { HITS_VOLUME, POOL_PREFIX } from "./description.ts";
+import { STORE_LABELS, swarmChecks } from "./checks.ts";
+import { POOL_PREFIX } from "./description.ts";
 
 type Settings = LabSettings["swarm"];
 /**
@@ -46,30 +46,26 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
 
   const { clusterId } = createSwarm(lab, settings, shared, hosts);
   const { mtu } = settings;
+  const demo = shared.nameOnHosts(DEMO);
+  const subnet = shared.swarmSubnet;
   const users = hosts.slice(1).map(({ ssh: host, tiny }) => ({ host, image: tiny }));
   const { networkName } = new SwarmNetwork(
-    DEMO,
-    {
-      networkName: DEMO,
-      subnet: settings.network,
-      labels: lab.labels,
-      manager: first.ssh,
-      clusterId,
-      mtu,
-      users,
-    },
+    demo,
+    { networkName: demo, subnet, labels: lab.labels, manager: first.ssh, clusterId, mtu, users },
     { parent: lab },
   );
-  const network: Network = { name: DEMO, networkName, beside: GWBRIDGE };
+  const network: Network = { name: demo, networkName, beside: GWBRIDGE };
   const alive = hosts.filter(isAlive);
-  const engines = alive.map((host) => ({
+  // Each engine starts a Docker provider, so connect only to the engines that the lab needs.
+  const hostsOfCounter = settings.services ? alive.slice(0, 1) : [];
+  const engines = (settings.containers ? alive : hostsOfCounter).map((host) => ({
     ...containerHost(lab, host, host.tiny, network.networkName),
     number: host.number,
   }));
   const containers = (settings.containers ? engines : []).map((engine) => {
-    const name = overlayContainer(engine.number);
-    lab.container(name, { ...TINY, hostname: name, network }, engine);
-    return { container: name, on: engine.on };
+    const base = overlayContainer(engine.number);
+    const { name } = lab.container(base, { ...TINY, hostname: base, network }, engine);
+    return { base, place: { container: name, on: engine.on } };
   });
   const [engine] = engines;
   if (engine && settings.containers)
@@ -78,14 +74,19 @@ export function buildSwarm(lab: Lab, settings: Settings, shared: SharedResources
     hitCounter(lab, settings, shared, { hosts, first, engine, clusterId, network, isPublished });
 
   // A worker has the network only while a container is attached.
-  const holders = settings.containers || settings.services ? alive : alive.slice(0, 1);
-  lab.record(...overlayNetworkParts(DEMO, settings.network, holders));
+  const isOnEveryHost = settings.containers || settings.services;
+  const hostsWithNetwork = alive.filter(
+    ({ name }, index) => isOnEveryHost || index === 0 || shared.overlayGuestHosts.includes(name),
+  );
+  lab.record(...overlayNetworkParts(demo, subnet, hostsWithNetwork));
+  const outsider = shared.nameOnHosts(OUTSIDER);
+  const built = { network: demo, subnet, containers, outsider, counter: shared.swarmCounter };
   return {
     ...(settings.services && isPublished
       ? shared.directionsTo("counter", first.name, settings.port)
       : { urls: {} }),
     overlay: { ...lab.offer(network), swarm: { clusterId, overlayMtu: mtu } },
-    checks: alive.length > 0 ? swarmChecks(settings, alive, containers, OUTSIDER, isPublished) : [],
+    checks: alive.length > 0 ? swarmChecks(settings, alive, built, isPublished) : [],
   };
 }
 
@@ -107,7 +108,7 @@ const createSwarm = (
         address,
         host,
         role: index < managers ? "manager" : "worker",
-        ...(index === 0 && { labels: { [STORE_LABEL]: SERVICES.redis } }),
+        ...(index === 0 && { labels: STORE_LABELS }),
       })),
       pools: [pool],
       poolPrefix: POOL_PREFIX,
@@ -141,6 +142,7 @@ function hitCounter(
   place: RunningSwarm,
 ): void {
   const { hosts, first, engine, clusterId, network, isPublished } = place;
+  const names = shared.swarmCounter;
   const alive = hosts.filter(isAlive);
   const variables = Object.fromEntries(
     Object.entries(environment).map(([name, value]) => [name, settingInput(shared, value)]),
@@ -154,48 +156,49 @@ function hitCounter(
   const hits =
     engine &&
     new docker.Volume(
-      HITS_VOLUME,
-      { name: HITS_VOLUME, labels: labelList(lab.labels) },
+      TUTORIAL_COUNTER.volume,
+      { name: names.volume, labels: labelList(lab.labels) },
       // Ignore changes to the labels of the redis volume, because Pulumi would replace the volume
       // and the hit count would be lost.
       { parent: lab, deleteBeforeReplace: true, ignoreChanges: ["labels"], ...engine.options },
     );
   const store = new SwarmService(
-    SERVICES.redis,
+    TUTORIAL_COUNTER.redis,
     {
       ...common,
-      serviceName: SERVICES.redis,
+      serviceName: names.redis,
       image: shared.imageOn("redis", first),
       replicas: 1,
-      constraints: [`node.labels.${STORE_LABEL}==${SERVICES.redis}`],
+      constraints: [`node.labels.store==${STORE_LABELS.store}`],
       dataNode: first.name,
       command: [...REDIS.command],
       healthcheck: REDIS.healthcheck,
       capabilities: [...REDIS.capabilities],
       // Put the volume's labels in the redis service's mount too. When the host that ran redis is
       // lost, redis may start on the next host and create the volume there before Pulumi does.
-      volume: { name: hits?.name ?? HITS_VOLUME, path: REDIS.data, labels: lab.labels },
+      volume: { name: hits?.name ?? names.volume, path: REDIS.data, labels: lab.labels },
     },
     { parent: lab },
   );
   new SwarmService(
-    SERVICES.web,
+    TUTORIAL_COUNTER.web,
     {
       ...common,
-      serviceName: SERVICES.web,
+      serviceName: names.web,
       image: shared.imageOnAll("web", hosts),
       replicas: Math.max(alive.length, 1),
       maxPerNode: 1,
       publish: isPublished ? [{ address: EVERY_ADDRESS, port, containerPort: WEB.port }] : [],
-      environment: { ...variables, ...WEB.environment },
+      environment: { ...variables, REDIS_HOST: names.redis },
       healthcheck: WEB.healthcheck,
     },
     { parent: lab, dependsOn: store },
   );
+  if (alive.length === 0) return;
   const networks = [network.name, GWBRIDGE];
   lab.record(
     containerPart({
-      name: SERVICES.redis,
+      name: names.redis,
       image: "redis",
       networks,
       listens: REDIS.port,
@@ -204,8 +207,8 @@ function hitCounter(
   );
   for (const { name: on } of alive) {
     lab.record(
-      containerPart({ name: SERVICES.web, image: "web", networks, listens: WEB.port, on }),
-      ...(isPublished ? [publishPart(EVERY_ADDRESS, port, SERVICES.web, WEB.port, on)] : []),
+      containerPart({ name: names.web, image: "web", networks, listens: WEB.port, on }),
+      ...(isPublished ? [publishPart(EVERY_ADDRESS, port, names.web, WEB.port, on)] : []),
     );
   }
 }

@@ -1,32 +1,33 @@
-import { REDIS, WEB } from "../../../components/container/index.ts";
+import { WEB } from "../../../components/container/index.ts";
 import { GREETING, hitCountCheck } from "../../checks/hitCounter.ts";
 import { httpBodyCheck, resolvesCheck } from "../../checks/lines.ts";
-import { type ContainerOnHost, DEMO, overlayNetworkChecks } from "../../checks/overlay.ts";
+import { type OverlayObjects, overlayNetworkChecks } from "../../checks/overlay.ts";
+import type { ContainerOnHost, SwarmCounterNames } from "../../checks/overlayNames.ts";
 import type { LabCheck } from "../../checks/schema.ts";
 import type { LabHost } from "../../environment/labDependencies.ts";
 import type { LabSettings } from "../index.ts";
 
-/** The names of the hit counter's swarm services. The front end finds redis by its service name. */
-export const SERVICES = { redis: REDIS.host, web: "web" } as const;
-/** The node label that marks the swarm node on which redis runs. */
-export const STORE_LABEL = "store";
+/** The labels of the swarm node on which redis runs. Environments that share a swarm agree on them. */
+export const STORE_LABELS = { store: "redis" };
 
-/**
- * Returns the checks of the lab `swarm`. Expects an overlay container on each host, and the
- * container `outsider`, which is not on the overlay network, on the first host.
- */
+interface SwarmObjects extends OverlayObjects {
+  readonly subnet: string;
+  readonly counter: SwarmCounterNames;
+}
+
+/** Returns the checks of the lab `swarm`. */
 export function swarmChecks(
   settings: LabSettings["swarm"],
   hosts: readonly LabHost[],
-  containers: readonly ContainerOnHost[],
-  outsider: string,
+  objects: SwarmObjects,
   isPublished: boolean,
 ): LabCheck[] {
   const names = hosts.map(({ name }) => name);
-  const [first, second] = containers;
+  const { network, subnet, counter } = objects;
+  const [first, second] = objects.containers;
   const [on = ""] = names;
   const checks: LabCheck[] = [
-    ...(settings.containers ? overlayNetworkChecks(hosts, containers, outsider) : []),
+    ...(settings.containers ? overlayNetworkChecks(hosts, objects) : []),
     {
       id: "11.1-nodes",
       title: `the swarm has ${names.length} nodes, ${Math.min(settings.managers, names.length)} with the manager role, and all are ready`,
@@ -35,29 +36,34 @@ export function swarmChecks(
       expect: Object.fromEntries(
         names.map((name, index) => [name, index < settings.managers ? "manager" : "worker"]),
       ),
-      labels: { [on]: { [STORE_LABEL]: SERVICES.redis } },
+      labels: { [on]: STORE_LABELS },
     },
     {
       id: "11.2-kept",
-      title: `the managers store ${DEMO}, and containers can attach to it`,
+      title: `the managers store ${network}, and containers can attach to it`,
       kind: "swarmNetwork",
       on,
-      network: DEMO,
-      expect: { subnet: settings.network, attachable: true },
+      network,
+      expect: { subnet, attachable: true },
     },
   ];
-  if (first && second) checks.push(namesakeCheck(first, second));
-  if (settings.services) checks.push(...counterChecks(hosts, on));
-  if (settings.services && isPublished) checks.push(...publishedChecks(settings.port, hosts));
+  if (first && second) checks.push(namesakeCheck(first.place, second.place, network));
+  if (settings.services) checks.push(...counterChecks(hosts, on, counter));
+  if (settings.services && isPublished)
+    checks.push(...publishedChecks(settings.port, hosts, counter.web));
   return checks;
 }
 
-const namesakeCheck = (first: ContainerOnHost, second: ContainerOnHost): LabCheck => ({
+const namesakeCheck = (
+  first: ContainerOnHost,
+  second: ContainerOnHost,
+  network: string,
+): LabCheck => ({
   id: "11.3-namesake",
   title: `a second ${first.container}, on ${second.on}, is accepted: names are unique only per engine, so DNS returns both addresses`,
   kind: "namesake",
   on: second.on,
-  network: DEMO,
+  network,
   container: first.container,
   like: second.container,
   holder: first.on,
@@ -67,8 +73,11 @@ const namesakeCheck = (first: ContainerOnHost, second: ContainerOnHost): LabChec
  * Returns the checks that the hit counter's tasks run on the expected hosts, and that each
  * front-end task can resolve and use redis.
  */
-function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
-  const { redis, web } = SERVICES;
+function counterChecks(
+  hosts: readonly LabHost[],
+  on: string,
+  { redis, web }: SwarmCounterNames,
+): LabCheck[] {
   const names = hosts.map(({ name }) => name);
   return [
     {
@@ -110,13 +119,13 @@ function counterChecks(hosts: readonly LabHost[], on: string): LabCheck[] {
  * Returns the checks that the hit counter's published port on each swarm host leads to the web
  * front-end task on that same host.
  */
-function publishedChecks(port: number, hosts: readonly LabHost[]): LabCheck[] {
+function publishedChecks(port: number, hosts: readonly LabHost[], web: string): LabCheck[] {
   const names = hosts.map(({ name }) => name);
   const practiceNodes = hosts.filter(({ ssh }) => ssh.resource !== undefined);
   return [
     ...hosts.map(({ name, address }, index) => {
       const other = { host: names[(index + 1) % names.length] ?? name };
-      const title = `port ${port} of ${name} forwards to its own task of ${SERVICES.web}`;
+      const title = `port ${port} of ${name} forwards to its own task of ${web}`;
       return httpBodyCheck(`11.6-published-${name}`, title, other, { address }, port, GREETING);
     }),
     // The check that visits raise the hit count sends its requests from the workstation, so run

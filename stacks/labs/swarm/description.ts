@@ -2,7 +2,6 @@ import * as z from "zod";
 import { engineSourceProblem } from "../../../components/host/index.ts";
 import { expected } from "../../../components/internal/index.ts";
 import { poolsProblem } from "../../../components/swarm/index.ts";
-import { overlayObjects } from "../../checks/overlayNames.ts";
 import {
   engineArchive,
   MAX_HOSTS,
@@ -25,7 +24,11 @@ const settings = z.strictObject({
     .default(13)
     .describe("Debian release of the practice nodes: Debian 13 has Docker 26.1, and 12 has 20.10"),
   slowness: nodeSlowness,
-  network: subnetSchema(8, 28).default("10.10.0.0/24").describe("Subnet of the overlay network"),
+  network: subnetSchema(8, 28)
+    .optional()
+    .describe(
+      "Subnet of the overlay network; by default 10.10.0.0/24, or a derived subnet if the environment derives its names",
+    ),
   mtu,
   engine: engineArchive.optional(),
   pool: subnetSchema(8, 24)
@@ -50,8 +53,6 @@ const settings = z.strictObject({
   port: port.describe("Port of the hit counter's front end on each host; by default 5000"),
 });
 
-/** The name of the volume in which redis stores the hit count. The volume is on the first host. */
-export const HITS_VOLUME = "hits";
 /** The prefix length of the subnets that the swarm allocates from its address pool. */
 export const POOL_PREFIX = 24;
 
@@ -70,13 +71,15 @@ export const swarm = describeLab({
   resolve: (own, share) => ({
     ...own,
     subnet: own.subnet ?? share.subnet,
+    // Only the user's hosts are shared, and their LAN leaves the lab's default subnet free.
+    derivedNetwork: share.subnet,
     port: own.port ?? 5000,
     // The swarm runs its built-in hit counter by default, unless the lab `counter` or `app`
     // replaces that counter: see stacks/settings/hitCounters.ts.
     services: own.services ?? true,
     isServicesExplicit: own.services !== undefined,
   }),
-  uses: ({ network, pool }) => ({ network: [network], pool: [pool] }),
+  uses: ({ network, pool }) => ({ network: network === undefined ? [] : [network], pool: [pool] }),
   problems: ({ managers, pool, engine: archive }, hosts) => {
     const problems: string[] = [];
     const engineProblem = engineSourceProblem({ archive });
@@ -89,11 +92,6 @@ export const swarm = describeLab({
   },
   hosts: () => "all",
   hostEngine: ({ engine: archive }) => ({ archive }),
-  hostObjects: ({ containers, services }, host, isFirst) => ({
-    ...overlayObjects(host, isFirst),
-    ...(!containers && { container: [] }),
-    ...(services && isFirst && { volume: [HITS_VOLUME], service: ["redis", "web"] }),
-  }),
   needs: {
     without: {
       ip_vs:

@@ -6,6 +6,7 @@ import { Check } from "../../../stacks/checks/kinds.ts";
 import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
 import { LAB_NAMES } from "../../../stacks/labs/index.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
+import { readConfig } from "../../../stacks/settings/readConfig.ts";
 import { reservationsOn } from "../../../stacks/settings/reservations.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { ALL_LABS, buildWithMocks } from "../built.ts";
@@ -382,7 +383,8 @@ describe("the Pulumi program", () => {
   it("exports the short outputs from index.ts", async () => {
     const { default: program } = await import("../../../index.ts");
     await recordResources(BASICS);
-    const { urls, checks, hosts } = (await runtime.runInPulumiStack(program)) ?? assert.fail();
+    const { urls, checks, hosts } =
+      (await runtime.runInPulumiStack(() => program(readConfig()))) ?? assert.fail();
     assert.deepEqual(Object.keys(urls), ["web", "counter"]);
     assert.deepEqual([checks, hosts], [undefined, undefined]);
   });

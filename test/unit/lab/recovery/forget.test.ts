@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { formerServicesOf } from "../../../../components/compose/plan/formerServices.ts";
+import { lostData } from "../../../../components/container/volume/lostData.ts";
 import type { Response } from "../../../../components/host/machines/knock.ts";
 import type { Machine } from "../../../../components/host/machines/recorded.ts";
 import { expectedTraces, showsTrace } from "../../../../components/host/machines/traces.ts";
@@ -9,7 +10,7 @@ import type { StoredResource } from "../../../../components/internal/state/resou
 import { nameIn } from "../../../../components/internal/util/urn.ts";
 import { LabError } from "../../../../lab/hosts/errors.ts";
 import { forgetMachines, resourcesToForget } from "../../../../lab/recovery/forget.ts";
-import { etcdAdvice, lostData, refuseProtected } from "../../../../lab/recovery/losses.ts";
+import { etcdAdvice, refuseProtected } from "../../../../lab/recovery/losses.ts";
 import { missingMachines } from "../../../../lab/recovery/missingMachines.ts";
 import { referenceTo } from "../../../../lab/recovery/state.ts";
 import { applicationHistory } from "../../../../stacks/settings/application.ts";

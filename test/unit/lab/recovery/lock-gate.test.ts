@@ -148,7 +148,7 @@ describe("carrying out a plan", () => {
   it("reaches the last step after the reader of the output has ended", () => {
     const commands = join(PROJECT, "lab/commands");
     const script = `import { setTimeout } from "node:timers/promises";
-      import { carryOut } from "${commands}/recover/steps.ts";
+      import { carryOut } from "${commands}/terminal/steps.ts";
       import { outliveReader } from "${commands}/terminal/pipe.ts";
       outliveReader();
       await carryOut(Array(9).fill({ fix: "waits", repair: () => setTimeout(20) }));

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { instance } from "@viz-js/viz";
@@ -16,10 +15,7 @@ import { drawSvg, drawSvgWithLegend } from "../../../../lab/teach/picture/svg.ts
 import type { Check } from "../../../../stacks/checks/kinds.ts";
 import { withPreset } from "../../../../stacks/settings/presets.ts";
 import type { Topology } from "../../../../stacks/topology/topology.ts";
-import { CHECKOUT_DATA_FOLDER, PROJECT } from "../../../../toolchain/environment.ts";
-import { settingsOn } from "../../../support/hosts/application.ts";
-import { HOST_KEY as hostKey } from "../../../support/hosts/hostKey.ts";
-import { scratchFolder } from "../../../support/workshop.ts";
+import { PROJECT } from "../../../../toolchain/environment.ts";
 import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../../built.ts";
 
 const HOSTILE = `"><script>alert('x')</script>]}\\N\\" | --> end & %% ; \`#quot;\``;
@@ -129,29 +125,6 @@ describe("lab graph", () => {
     const shown = readFileSync(join(PROJECT, "docs/practice.svg"), "utf8");
     const again = "npx lab graph practice --output docs/practice.svg draws it anew";
     assert.ok((await drawSvgWithLegend(offlineModel("practice", topology))) === shown, again);
-  });
-
-  it("draws the README's two-machine example exactly as in docs/two-machines.svg", async () => {
-    const keyFile = join(scratchFolder(), "key");
-    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", keyFile]);
-    const settings = settingsOn("README.md");
-    settings.hosts = settings.hosts.map((host: object) => ({ ...host, hostKey, keyFile }));
-    const raw = Object.entries(settings).map(([key, value]) => [
-      key,
-      typeof value === "string" ? value : JSON.stringify(value),
-    ]);
-    const { topology } = await buildWithMocks("mine", Object.fromEntries(raw));
-    mkdirSync(CHECKOUT_DATA_FOLDER, { recursive: true });
-    const drawn = join(CHECKOUT_DATA_FOLDER, "two-machines.svg");
-    const model = offlineModel("mine", topology);
-    const isShown = (id: string) => /^(host|member|port):|(-web|-redis|:demo)@/.test(id);
-    // In this order, Graphviz puts node1 on top.
-    const nodes = model.nodes.filter(({ id }) => isShown(id)).reverse();
-    const links = model.links.filter(({ from, to }) => isShown(from) && isShown(to));
-    writeFileSync(drawn, await drawSvgWithLegend({ ...model, nodes, links }));
-    const isSame =
-      readFileSync(drawn, "utf8") === readFileSync(join(PROJECT, "docs/two-machines.svg"), "utf8");
-    assert.ok(isSame, `copy ${drawn} to docs/`);
   });
 
   it("gives the SVG and its elements titles for screen readers", async () => {

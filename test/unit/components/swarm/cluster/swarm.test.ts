@@ -322,8 +322,8 @@ describe("the swarm lab on the user's own hosts", () => {
       assert.deepEqual(
         [1, 2].map((at) => variable("NAMES", `names-h${at}@h${at}`)),
         [
-          "container/test12 container/outsider network/demo volume/hits service/redis service/web",
-          "container/test13 network/demo",
+          "container/p-s-test12 container/p-s-outsider network/p-s-demo volume/p-s-swarm-hits service/p-s-swarm-redis service/p-s-swarm-web",
+          "container/p-s-test13 network/p-s-demo",
         ],
       );
       assert.equal(JSON.parse(variable("SPEC", "web@h1")).EndpointSpec.Ports.length, ports);
