@@ -6,10 +6,13 @@ import { PROJECT } from "../../toolchain/environment.ts";
 const textOfGuide = (name: string): string =>
   readFileSync(join(PROJECT, "docs/guides", name), "utf8");
 
-function sectionOfGuide(name: string, heading: string): string {
-  const sections = textOfGuide(name).split(/^## /m);
+function sectionOfPage(page: string, heading: string): string {
+  const sections = readFileSync(join(PROJECT, page), "utf8").split(/^## /m);
   return sections.find((each) => each.startsWith(heading)) ?? assert.fail(heading);
 }
+
+const sectionOfGuide = (name: string, heading: string): string =>
+  sectionOfPage(join("docs/guides", name), heading);
 
 function blocksIn(text: string, language: string): string[] {
   const fenced = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms");
@@ -55,12 +58,14 @@ const [beginning, forProgram, forLabs] = blocksIn(sectionOfGuide("teams.md", "A 
 /** The two forms of the script in "A CI job". */
 export const CI_JOBS = { program: `${beginning}${forProgram}`, labs: `${beginning}${forLabs}` };
 
-const [, ownProgram = ""] = readFileSync(join(PROJECT, "README.md"), "utf8").split(
-  /^## In your own program$/m,
-);
+/** Returns the shell blocks under a heading of the project's README. */
+export const blocksOfReadme = (heading: string): string[] =>
+  blocksIn(sectionOfPage("README.md", heading), "sh");
 
-/** The first program of the README's "In your own program", and the commands that run it. */
+const firstProgram = sectionOfPage("components/README.md", "A first program");
+
+/** The first program of the package's README, and the commands that run it. */
 export const README_PROGRAM = {
-  text: blocksIn(ownProgram, "ts")[0] ?? assert.fail("the README has no program"),
-  commands: blocksIn(ownProgram, "sh")[0] ?? assert.fail("the README has no commands"),
+  text: blocksIn(firstProgram, "ts")[0] ?? assert.fail("the README has no program"),
+  commands: blocksIn(firstProgram, "sh")[0] ?? assert.fail("the README has no commands"),
 };

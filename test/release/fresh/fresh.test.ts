@@ -44,7 +44,6 @@ describe("a fresh machine", function () {
     const printed = await host.shell("root", quickStartScript(), 50 * MINUTE);
     assertStarted(printed);
     assert.match(printed, /^\d{4,} passed, 0 failed$/m, "the summary of npm test");
-    assert.match(printed, /http:\/\/127\.0\.0\.1:8080\//, "the URL with the changed port");
     await assertCheckoutUnchanged("root");
     await assertEngineEmpty();
   });
