@@ -26,20 +26,22 @@ describe("two Debian 12 hosts that have only systemd, sshd and sudo", function (
   it("reports no drift if a program call of a probe fails", () =>
     assertSurvivesFailingCalls(pair.lab().stack, "holds", [
       /^engine-h1@/,
-      /^etcd-h1@/,
+      /^etcd-.*h1@/,
       /^h1@/,
       /^h1-guard@/,
-      /^demo@/,
-      /^demo-engine-2@/,
+      /-demo@/,
+      /demo-engine-2@/,
       /-image@h1$/,
     ]));
 
   it("keeps the overlay and its containers when etcd is restored after losing all data", async () => {
+    const { named } = pair.lab();
     const onBoth = (script: (name: string) => string) =>
       Promise.all(["h1", "h2"].map((name) => pair.hosts().on(name, script(name))));
-    const ids = () => onBoth(() => "docker network inspect -f '{{.Id}}' demo; docker ps --quiet");
+    const ids = () =>
+      onBoth(() => `docker network inspect -f '{{.Id}}' ${named("demo")}; docker ps --quiet`);
     const loseData = (name: string) =>
-      `systemctl stop dockernet-etcd-${name}; rm -r /var/lib/private/dockernet-etcd-${name}/data`;
+      `systemctl stop dockernet-etcd-${named(name)}; rm -r /var/lib/private/dockernet-etcd-${named(name)}/data`;
     const before = await ids();
     await pair.restoresBackup(() => onBoth(loseData));
     assert.deepEqual(await ids(), before);

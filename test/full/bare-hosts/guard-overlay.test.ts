@@ -10,7 +10,11 @@ describe("the port guard of the lab overlay, on hosts with a public and a privat
   const settle = (settings = {}) =>
     pair.lab().settle({ labs: ["overlay"], hosts: pair.hosts().settings, ...settings });
   const pings = () =>
-    pingsFromStranger(pair.hosts(), { host: "h2", container: "test13", network: "demo" });
+    pingsFromStranger(pair.hosts(), {
+      host: "h2",
+      container: pair.lab().named("test13"),
+      network: pair.lab().named("demo"),
+    });
 
   it("lets a stranger's packets into the overlay with guardPorts: false", async () => {
     settle({ guardPorts: false });

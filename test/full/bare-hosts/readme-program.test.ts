@@ -63,6 +63,9 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
       await hosts().stop("h1");
       await hosts().start("h1");
       await eventually(() => fetch(urlOf(PORTS.prod.nginxPort)), 180_000);
+      // The engines may need a minute to find each other again. A visit would change the count.
+      const findsRedis = "docker exec shop-prod-hits-web sh -c 'getent hosts $REDIS_HOST'";
+      await eventually(() => hosts().on("h1", findsRedis), 180_000);
     },
   });
 

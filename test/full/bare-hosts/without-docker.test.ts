@@ -27,7 +27,8 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
   const install = (packages: string) =>
     hosts().on("h2", `apt-get -qq update; apt-get -qq install --no-install-recommends ${packages}`);
   const keptKey = () => hosts().on("h2", etcdctl("h2", "get --print-value-only kept"));
-  const certificateOfH1 = () => hosts().on("h1", "cat /etc/dockernet-etcd-h1/now/cert.pem");
+  const unit = (host: string) => `dockernet-etcd-${lab().named(host)}`;
+  const certificateOfH1 = () => hosts().on("h1", `cat /etc/${unit("h1")}/now/cert.pem`);
 
   it("reports the clock skew and issues no certificates when the workstation's clock is two hours ahead", async () => {
     pair.settle(["etcd"]);
@@ -40,7 +41,7 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
       await assert.rejects(ahead.stack.up(), naming("clock of h1", "clock of h2", "timedatectl"));
     });
     const { deployment } = await lab().stack.exportStack();
-    assert.doesNotMatch(JSON.stringify(deployment), /Command::etcd-(certificates|h1|h2)/);
+    assert.doesNotMatch(JSON.stringify(deployment), /Command::etcd-(certificates|[^"]*h[12]@)/);
   });
 
   it("reports only h2 in the doctor and the preview when h2's clock is two hours behind", async () => {
@@ -133,7 +134,7 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
   it("shows etcd's log line when peers connect from the wrong source address, and regains quorum with the routes that `up` and the doctor advise", async () => {
     for (const { name, address } of hosts().settings) {
       await hosts().setAddresses(name, [otherAddress(address), address]);
-      await hosts().on(name, `systemctl restart --no-block dockernet-etcd-${name}`);
+      await hosts().on(name, `systemctl restart --no-block ${unit(name)}`);
     }
     const said = await diagnostics(lab().stack.up());
     const source = otherAddress(hosts().settings[1]?.address ?? "");
@@ -157,8 +158,8 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
     assert.equal(await hosts().on("h2", "systemctl is-enabled etcd || :"), "masked");
     await hosts().on(
       "h1",
-      `systemctl stop dockernet-etcd-h1; systemctl unmask etcd; systemctl enable --now etcd
-      systemctl start --no-block dockernet-etcd-h1`,
+      `systemctl stop ${unit("h1")}; systemctl unmask etcd; systemctl enable --now etcd
+      systemctl start --no-block ${unit("h1")}`,
     );
     const taken = (await pair.problems()).find(({ id }) => id === "etcd-ports");
     assert.match(taken?.what ?? "", /2379.* etcd\.service/);
@@ -167,7 +168,7 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
     assert.equal(await hosts().on("h1", etcdctl("h1", "get --print-value-only kept")), "yes");
   });
 
-  it("refuses a second environment on the same hosts, names the owning environment, and leaves the hosts unchanged", async () => {
+  it("refuses a second environment with the same ports, names the owning environment, and leaves the hosts unchanged", async () => {
     const [first, other] = hosts().settings;
     const second = await makeEnvironment({
       labs: ["etcd"],
@@ -189,7 +190,10 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
           ["renamed", "etcd-owner", true],
         ],
       );
-      await assert.rejects(second.stack.up(), new RegExp(`dockernet/${lab().name}`));
+      await assert.rejects(
+        second.stack.up(),
+        naming("etcd.clientPort", "etcd.peerPort", lab().name),
+      );
     } finally {
       await second.remove();
     }
@@ -199,12 +203,15 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
   it("refuses to start a new cluster when one member is replaced while the other is stopped, and `lab recover --from` keeps the data", async () => {
     await hosts().on(
       "h1",
-      "systemctl mask --runtime --now dockernet-etcd-h1; systemctl stop dockernet-etcd-h1",
+      `systemctl mask --runtime --now ${unit("h1")}; systemctl stop ${unit("h1")}`,
     );
     await lab().stack.setConfig("dockernet:probes", { value: "false" });
-    await assert.rejects(lab().stack.up({ replace: ["**Command::etcd-h2@h2"] }), /--from h1/);
+    await assert.rejects(
+      lab().stack.up({ replace: [`**Command::etcd-${lab().named("h2")}@h2`] }),
+      /--from \S*h1/,
+    );
     assert.equal(await hosts().on("h2", "pidof etcd || :"), "");
-    await hosts().on("h1", "systemctl unmask --runtime dockernet-etcd-h1");
+    await hosts().on("h1", `systemctl unmask --runtime ${unit("h1")}`);
     pair.settle(["etcd"]);
     const { stdout, stderr } = await labCommand(lab(), "recover", "--from", "h1", "--yes");
     rmSync(backupsFolder(lab().name), { recursive: true, force: true });
@@ -218,7 +225,7 @@ describe("the etcd lab on two Debian 12 hosts without Docker", function () {
       "h2",
       "sed -i s/^IPV6=yes/IPV6=no/ /etc/default/ufw; ufw logging off; ufw allow 22/tcp; ufw --force enable",
     );
-    await hosts().on("h2", "systemctl restart --no-block dockernet-etcd-h2");
+    await hosts().on("h2", `systemctl restart --no-block ${unit("h2")}`);
     const fixes = (await pair.problems())
       .filter(({ id }) => id === "peer-port")
       .map(({ fix = "" }) => fix);

@@ -77,7 +77,7 @@ describe("an environment with the overlay lab, on existing hosts", function () {
   it("leaves no trace on the hosts after a destroy, except for an image that the host's owner has tagged", async () => {
     const onFirst = (script: string) =>
       run("docker", ["exec", containerOf(shop.name, 1), "sh", "-euc", script]);
-    await onFirst("docker tag $(docker inspect --format {{.Image}} test12) mine");
+    await onFirst(`docker tag $(docker inspect --format {{.Image}} ${lab.named("test12")}) mine`);
     await lab.stack.destroy();
     await onFirst("docker image rm mine");
     assert.deepEqual(await traces(), clean);

@@ -62,12 +62,12 @@ describe("lab sweep on a user's host whose environment has lost its state", func
     assert.deepEqual(
       leftovers.map(({ kind, name: what, host }) => `${kind} ${what} ${host}`),
       [
-        ...["outsider", "test12"].map((each) => `container ${each} ${node}`),
-        `network demo ${node}`,
+        ...["outsider", "test12"].map((each) => `container ${lab.named(each)} ${node}`),
+        `network ${lab.named("demo")} ${node}`,
         ...[1, 2].map((each) => `namespace dockernet-${lab.name}-test${each} ${node}`),
         `cluster store docker.service ${node}`,
         `port guard ${claim} ${node}`,
-        `etcd member ${node} ${node}`,
+        `etcd member ${lab.named(node)} ${node}`,
         `receipts /run ${node}`,
       ],
     );

@@ -18,7 +18,7 @@ import type { HostAccess } from "../../../stacks/settings/access.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
-import { listOf } from "../../support/assertions.ts";
+import { listOf, naming } from "../../support/assertions.ts";
 import {
   type Environment,
   failures,
@@ -151,10 +151,7 @@ describe("an environment on hosts behind a jump host, with one host's key only i
       namespaces: { host: names[1] },
       hosts: [hosts[0], { ...hosts[1], jump }],
     });
-    await assert.rejects(
-      lab.stack.up(),
-      /@docker-node2\)[\s\S]*proxy: after \d failed attempts: .*ssh: host key mismatch/,
-    );
+    await assert.rejects(lab.stack.up(), naming("docker-node2", "jump host", "hostKey"));
     settle();
     await lab.stack.destroy();
     assert.deepEqual(await traces(), clean);
@@ -207,8 +204,8 @@ describe("an environment on hosts behind a jump host, with one host's key only i
     const found = await inspect(lab.name, outputs);
     const seen = found.map(({ host, containers }) => [host, containers.map((each) => each.name)]);
     assert.deepEqual(seen.slice(1), [
-      [names[0], ["outsider", "test12"]],
-      [names[1], ["test13"]],
+      [names[0], ["outsider", "test12"].map(lab.named)],
+      [names[1], [lab.named("test13")]],
     ]);
     // Allow only one connection per host, because sshd rejects too many simultaneous connections.
     assert.ok((await logins()) - before <= 2);
@@ -274,7 +271,7 @@ describe("an environment on hosts behind a jump host, with one host's key only i
     const etcdctl = (number: number, command: string) =>
       onNode(
         number,
-        `cd /etc/dockernet-etcd-docker-node${number}/now
+        `cd /etc/dockernet-etcd-${lab.named(`docker-node${number}`)}/now
          ETCDCTL_API=3 etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.pem --cert cert.pem --key key.pem ${command}`,
       );
     await etcdctl(1, "put kept yes");

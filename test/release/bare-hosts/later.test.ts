@@ -28,7 +28,8 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
   const start = () => inProject(process.execPath, "lab/start.ts", lab().name);
   const npxPulumi = (...args: string[]) =>
     inProject("npx", "pulumi", ...args, "--yes", "--skip-preview", "-s", lab().name);
-  const mtu = () => hosts().on("h1", "docker exec test12 cat /sys/class/net/eth0/mtu");
+  const mtu = () =>
+    hosts().on("h1", `docker exec ${lab().named("test12")} cat /sys/class/net/eth0/mtu`);
   after(() => rmSync(backupsFolder(lab().name), { recursive: true, force: true }));
 
   it("lab doctor accepts a host without ping, which up will install", async () => {
@@ -83,7 +84,10 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
 
   it("removes the duplicate that a check has left while the engine restarted", async () => {
     const image = "$(docker images --quiet | head -n 1)";
-    await hosts().on("h2", `docker create --label ${DUPLICATE_LABEL} --name test12 ${image} true`);
+    await hosts().on(
+      "h2",
+      `docker create --label ${DUPLICATE_LABEL} --name ${lab().named("test12")} ${image} true`,
+    );
     assert.deepEqual(failures(await lab().verify()), []);
     assert.equal(await hosts().on("h2", "docker ps --all --quiet --filter name=test12"), "");
   });
@@ -104,7 +108,8 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
     await hosts().on("h1", etcdctl("h1", "put kept yes"));
     await hosts().rebuild("h2");
     settle();
-    const command = `npx lab recover ${lab().name} --from h1`;
+    // The command takes the name of the host, or of the member.
+    const command = new RegExp(`npx lab recover ${lab().name} --from (h1|${lab().named("h1")})`);
 
     const file = join(scratchFolder(), "etcd.tar");
     const backup = await labCommand(lab(), "backup", file);
@@ -118,8 +123,7 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
       recover: (await labCommand(lab(), "recover", "--yes")).stdout,
       up: await messageOf(lab().stack.up()),
     };
-    for (const [who, text] of Object.entries(told))
-      assert.ok(text.includes(command), `${who}: ${text}`);
+    for (const [who, text] of Object.entries(told)) assert.match(text, command, `${who}: ${text}`);
     assert.equal(await hosts().on("h2", "pidof etcd || :"), "");
 
     const continued = await labCommand(lab(), "recover", "--from", "h1", "--yes");

@@ -11,7 +11,7 @@ describe("the scripts of the overlay lab on two healthy hosts", function () {
     const { stack } = pair.lab();
     await stack.up();
     // The other scripts of h2 are the same as those of h1.
-    await assertSurvivesFailingCalls(stack, "update", [/^etcd-[a-z]+$/, /@h1$/, /^demo-.*@h2$/]);
+    await assertSurvivesFailingCalls(stack, "update", [/^etcd-[a-z]+$/, /@h1$/, /demo-.*@h2$/]);
     await unchanged({ stack });
   });
 });

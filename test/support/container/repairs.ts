@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { Container } from "../../../components/container/Container.ts";
-import { MISSING_STEPS } from "../../../lab/operate/state/pulumi.ts";
 import { naming } from "../assertions.ts";
 import { workshop } from "../workshop.ts";
 import { type EngineKind, IMAGES, makeRig, type Program, type Rig } from "./rig.ts";
@@ -94,7 +93,6 @@ export function describeRepairs(place: EngineKind): void {
       await rig.docker("rm", "--force", rig.name);
       assert.deepEqual((await rig.preview({ beside })).steps, ["create it-missing"]);
       await assert.rejects(rig.up({ beside }), naming(rig.name, "--refresh"));
-      await rig.up({ beside }, { exclude: [MISSING_STEPS] });
       await rig.up({ beside }, { refresh: true });
       await rig.hasData();
       assert.equal(await id(), before);

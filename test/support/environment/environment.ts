@@ -26,6 +26,8 @@ import { uniqueName } from "../workshop.ts";
 export interface Environment {
   readonly name: string;
   readonly stack: TestStack;
+  /** Returns the name that the tutorial's member, network or container `base` has on own hosts. */
+  readonly named: (base: string) => string;
   /** The environment variables that let a `pulumi` command find and decrypt the stack's state. */
   readonly env: Readonly<Record<string, string>>;
   /** Overwrites the environment's settings file with the given settings. */
@@ -81,6 +83,7 @@ export async function makeEnvironment(
   };
   return {
     name,
+    named: (base) => `dockernet-${name}-${base}`,
     forget,
     stack,
     env: envVars,

@@ -49,9 +49,12 @@ export async function makeUser(name: string, team: Team, hosts: BareHosts): Prom
   return user;
 }
 
-/** Returns the README's example settings, adapted to the given test hosts. */
+/** Returns the settings that the README of 2.0.0 shows for two machines, on the given test hosts. */
 export const readmeSettings = (hosts: BareHosts) => ({
-  ...settingsOn("README.md"),
+  labs: ["etcd", "swarm", "counter", "ports"],
+  ports: { host: "node1" },
+  counter: { host: "node1", redisHost: "node2" },
+  publishAddress: "0.0.0.0",
   hostImages: hosts.registry.hostImages,
   hosts: hosts.settings.map(({ keyFile: _, ...host }, index) => ({
     ...host,

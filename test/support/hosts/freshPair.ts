@@ -20,9 +20,9 @@ import {
   type Surroundings,
 } from "./bareHosts.ts";
 
-/** Returns a script that runs etcdctl with the member's TLS files, on an etcd member's host. */
+/** Returns a script that runs etcdctl with the TLS files of the member whose name ends in `host`. */
 export const etcdctl = (host: string, words: string) =>
-  `cd /etc/dockernet-etcd-${host}/now; etcdctl --cacert ca.pem --cert cert.pem --key key.pem --endpoints https://127.0.0.1:2379 ${words}`;
+  `cd /etc/dockernet-etcd-*${host}/now; etcdctl --cacert ca.pem --cert cert.pem --key key.pem --endpoints https://127.0.0.1:2379 ${words}`;
 
 /**
  * Provides two bare hosts and an environment for the duration of the calling suite. The hosts pull

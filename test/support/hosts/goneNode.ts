@@ -57,7 +57,7 @@ export function itOutlivesNodes(pair: FreshPair): void {
         "h2",
         `docker volume ls --quiet --filter label=dockernet.stack=${lab().name}`,
       ),
-      "hits",
+      lab().named("swarm-hits"),
     );
     await redis("h2", "set kept yes");
     await hosts().rebuild("h1");
