@@ -29,7 +29,7 @@ export async function leaverIdsOf(
   const state = await recordedState();
   const ids: string[] = [];
   for (const id of undeclaredNodeIds(state, name, nodes))
-    if (!(await isDeclaredByOtherStack(id, state))) ids.push(id);
+    if (!(await mayBeOfOtherStack(id, state))) ids.push(id);
   if (ids.length > 0) return ids;
   // Another value would make the next update run roles.sh again.
   const last = await lastRunOf(`${name}-roles`, host, cluster);
@@ -38,19 +38,26 @@ export async function leaverIdsOf(
 
 const NODE = new URL("node.sh", import.meta.url);
 
-/** A node that does not answer is removed, and joins again in the other stack's next update. */
-async function isDeclaredByOtherStack(
-  id: string,
-  state: readonly StoredResource[],
-): Promise<boolean> {
+async function mayBeOfOtherStack(id: string, state: readonly StoredResource[]): Promise<boolean> {
   const step = state.find((each) => SwarmNodeRecord.read(each)?.id === id);
   const machine = step && machineOf(step);
   // A VM that Pulumi deletes leaves the swarm whoever declares its node.
   if (!machine || machine.vmId !== undefined || !connection()) return false;
   const shell = sessionFor(loginOn(machine)).shell(usesSudo(machine));
   const printed = await askIn(shell, shellScript([{ script: NODE, call: "list_stacks" }]));
-  const stacks = typeof printed === "string" ? (printed.match(/.+/g) ?? []) : [];
-  const ownMarks = [stackOwner(), SwarmStackRecord.read(step)?.owner];
+  return mayListOtherStack(printed, [stackOwner(), SwarmStackRecord.read(step)?.owner]);
+}
+
+/**
+ * Also true if the node's list of stacks could not be read. roles.sh then goes by the name label,
+ * and keeps a ready node of a shared swarm.
+ */
+export function mayListOtherStack(
+  printed: string | Error,
+  ownMarks: readonly (string | undefined)[],
+): boolean {
+  if (printed instanceof Error) return true;
+  const stacks = printed.match(/.+/g) ?? [];
   return stacks.some((stack) => !ownMarks.includes(stack));
 }
 

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { undeclaredNodeIds } from "../../../../../components/swarm/cluster/leavers.ts";
+import {
+  mayListOtherStack,
+  undeclaredNodeIds,
+} from "../../../../../components/swarm/cluster/leavers.ts";
 import { storedStep } from "../../../../support/stacks/storedSteps.ts";
 
 const idOf = (letter: string) => letter.repeat(25);
@@ -16,5 +19,13 @@ describe("the nodes that leave a swarm", () => {
       step("swarm-two-node", "other", `node ${idOf("c")}`),
     ];
     assert.deepEqual(undeclaredNodeIds(state, "swarm", [{ nodeName: "stays" }]), [idOf("b")]);
+  });
+
+  it("do not include a node that lists another stack, or whose list cannot be read", () => {
+    const answers = ["", "shop/dev\n", "shop/dev\nshop/prod\n", new Error("timed out")];
+    assert.deepEqual(
+      answers.map((printed) => mayListOtherStack(printed, ["shop/dev"])),
+      [false, false, true, true],
+    );
   });
 });
