@@ -1,24 +1,14 @@
-import { dirname, isAbsolute } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
-import pRetry from "p-retry";
 import { forTerminal } from "../util/controlCharacters.ts";
-import { projectFileAround } from "../util/projectFile.ts";
-import { errorTail, run } from "../util/run.ts";
+import { errorTail } from "../util/run.ts";
 import { nameIn, typeIn, typesIn } from "../util/urn.ts";
 import { labRecoverCommand, recoverCommand } from "./commandLines.ts";
+import { exportedDeployment, type PendingOperation } from "./exported.ts";
 import { logWarning } from "./log.ts";
-import { connection, hasMetWrite, isStartedByCli, perRun, refusal } from "./sdk.ts";
+import { connection, isStartedByCli, perRun, refusal } from "./sdk.ts";
 
 // Pulumi only warns of a creation that an interrupted run has left pending. If the program no
 // longer declares the resource, the update succeeds, and the object stays on its host for ever.
-
-interface PendingOperation {
-  readonly type: string;
-  readonly resource: { readonly urn: string; readonly inputs?: { readonly create?: unknown } };
-}
-
-const EXPORT_MS = 60_000;
-const EXPORT_ATTEMPTS = 3;
 
 export const keyOf = (type: string, name: string): string => `${type}::${name}`;
 
@@ -79,39 +69,11 @@ const refusalFor = (names: readonly string[]): string =>
       `So that nothing stays behind, first run: ${labRecoverCommand() || recoverCommand()}`,
   );
 
-/**
- * No call of the SDK returns pending operations. If the CLI cannot be asked either, the run goes on,
- * because Pulumi itself warns of a pending creation.
- */
+/** If the CLI cannot be asked, the run goes on, because Pulumi itself warns of a pending creation. */
 async function readPendingOperations(): Promise<readonly PendingOperation[]> {
-  const stack = `${pulumi.getOrganization()}/${pulumi.getProject()}/${pulumi.getStack()}`;
-  const args = ["stack", "export", "--stack", stack, "--non-interactive"];
-  const env = { PULUMI_SKIP_UPDATE_CHECK: "true" };
-  const options = { input: "", timeoutMs: EXPORT_MS, cwd: projectFolder(), env };
-  try {
-    const exported = await pRetry(() => run("pulumi", args, options), {
-      shouldRetry: ({ error }) => hasMetWrite(error),
-      retries: EXPORT_ATTEMPTS - 1,
-      minTimeout: 100,
-      factor: 1,
-    });
-    return JSON.parse(exported).deployment?.pending_operations ?? [];
-  } catch (error) {
-    const reason = errorTail(error as Error, 1);
-    await logWarning(
-      `cannot look for objects of an interrupted run: pulumi stack export: ${reason}`,
-    );
-    return [];
-  }
-}
-
-/**
- * With `main` in Pulumi.yaml the program runs in another folder, where `file://.` is another backend.
- * An older language host does not name the project's folder, and the SDK then returns a placeholder.
- */
-function projectFolder(): string | undefined {
-  const root = pulumi.getRootDirectory();
-  if (isAbsolute(root)) return root;
-  const file = projectFileAround(process.cwd());
-  return file && dirname(file);
+  const deployment = await exportedDeployment();
+  if (!(deployment instanceof Error)) return deployment.pending_operations ?? [];
+  const reason = errorTail(deployment, 1);
+  await logWarning(`cannot look for objects of an interrupted run: pulumi stack export: ${reason}`);
+  return [];
 }
