@@ -1,5 +1,6 @@
 import { type Builds, buildLabs } from "./stacks/environment/buildLabs.ts";
 import { refuseUnfitHosts } from "./stacks/environment/fitHosts.ts";
+import { declareMoves } from "./stacks/environment/moves.ts";
 import { collectResources, publishOutputs } from "./stacks/environment/outputs.ts";
 import { showSummary } from "./stacks/environment/summary.ts";
 import { withState } from "./stacks/environment/withState.ts";
@@ -35,6 +36,7 @@ export const BUILDS: Builds = {
 export default async (settings: StackConfig) => {
   const config = await withState(settings);
   await refuseUnfitHosts(config);
+  await declareMoves(config);
   const resources = collectResources();
   const outputs = buildLabs(BUILDS, config);
   const published = await publishOutputs(outputs, config, resources);

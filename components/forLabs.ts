@@ -2,6 +2,8 @@
 // file loads Pulumi.
 export { askHost } from "./host/access/ask.ts";
 export { refuseRejectedHost } from "./host/access/firstLogin.ts";
+export { declareMove } from "./host/data/ledger.ts";
+export { onMachine, placeOfHost } from "./host/data/places.ts";
 export { EngineIdentity } from "./host/EngineIdentity.ts";
 export { Engine } from "./host/engine/engine.ts";
 export { HostImage } from "./image/HostImage.ts";

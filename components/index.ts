@@ -1,6 +1,9 @@
 // The public API of the npm package (docs/internals/design.md). Everything else in this folder is
 // internal.
 
+import { watchDeletions } from "./host/data/deletions.ts";
+import { isStartedByCli } from "./internal/pulumi/sdk.ts";
+
 export {
   type ComposeContainer,
   type ComposeExpectation,
@@ -90,3 +93,6 @@ export {
 } from "./swarm/SwarmService.ts";
 export type { ServicePolicy, ServicePort } from "./swarm/service/args.ts";
 export type { ServiceFilePlace } from "./swarm/service/files.ts";
+
+// The ledger must see the resources that come before the first component too.
+if (isStartedByCli()) watchDeletions();

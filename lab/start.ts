@@ -1,8 +1,9 @@
 import { Command } from "commander";
+import { DISCARD_VARIABLE } from "../components/host/index.ts";
 import { diskLossMessage } from "../stacks/settings/emptiedHosts.ts";
 import { PROJECT } from "../toolchain/environment.ts";
 import { main } from "../toolchain/main.ts";
-import { askToProceed } from "./commands/terminal/confirm.ts";
+import { askToProceed, isAtTerminal } from "./commands/terminal/confirm.ts";
 import { connectionInstructions } from "./commands/terminal/directions.ts";
 import {
   findingsBeforeUp,
@@ -19,7 +20,7 @@ import { LabError } from "./hosts/errors.ts";
 import { runDoctor } from "./operate/doctor/doctor.ts";
 import { planDiskLoss } from "./operate/repair/emptiedHosts.ts";
 import { useBackendOf } from "./operate/state/chooseBackend.ts";
-import { dataLossWarning } from "./operate/state/dataLoss.ts";
+import { previewDataLoss } from "./operate/state/dataLoss.ts";
 import { requireEngine } from "./operate/state/engineIdentity.ts";
 import { environments } from "./operate/state/environments.ts";
 import { endDrill, readJournal } from "./operate/state/journal.ts";
@@ -46,7 +47,7 @@ await main(async () => {
     .usage(usage)
     .argument("[ENVIRONMENT]", "the environment to update and verify", DEFAULT_ENVIRONMENT)
     .option("--verbose", "print every container and every check instead of a summary", false)
-    .option("--yes", "do not ask before an update that deletes data", false)
+    .option("--yes", "do not ask before an update that deletes a practice node or a swarm", false)
     .showHelpAfterError()
     .configureOutput({ writeErr: (text) => console.error(text.trimEnd()) })
     .parse();
@@ -95,12 +96,18 @@ async function forgetEmptiedHosts(environment: string, isConfirmed: boolean): Pr
   await carryOut(steps);
 }
 
+/** An answer holds for this run only. Without a terminal, the refusal's own command accepts a loss. */
 async function confirmDataLoss(environment: string): Promise<void> {
-  const warning = await dataLossWarning(environment);
-  if (warning === undefined) return;
-  console.log(warning);
-  if (!(await askToProceed()))
-    throw new LabError(`cancelled; environment ${environment} was not updated`);
+  for (;;) {
+    const loss = await previewDataLoss(environment);
+    if (!loss) return;
+    console.log(loss.warning);
+    const mayAsk = loss.acceptance === undefined || isAtTerminal();
+    if (!mayAsk || !(await askToProceed()))
+      throw new LabError(`cancelled; environment ${environment} was not updated`);
+    if ([undefined, process.env[DISCARD_VARIABLE]].includes(loss.acceptance)) return;
+    process.env[DISCARD_VARIABLE] = loss.acceptance;
+  }
 }
 
 async function show(

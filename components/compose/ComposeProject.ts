@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { watchDeletions } from "../host/data/deletions.ts";
 import { isPlain } from "../internal/pulumi/checked.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../internal/pulumi/commandProvider.ts";
@@ -22,6 +23,7 @@ import { variableTexts } from "./read/variables/inputs.ts";
 import { plainSecretProblems } from "./read/variables/plainSecrets.ts";
 import { chooseImages } from "./review/images/choose.ts";
 import { preflight } from "./review/preflight.ts";
+import { announceServices, restingServices } from "./review/stores.ts";
 
 export type { ComposeContainer, ComposeExpectation, ComposeProjectArgs };
 
@@ -64,6 +66,7 @@ export class ComposeProject extends pulumi.ComponentResource {
   constructor(name: string, args: ComposeProjectArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:ComposeProject", name, {}, componentOptions(opts));
     ensureCommandProvider(this, name);
+    watchDeletions();
     watchVmsEarly({ component: this, args });
 
     const { variables = {} } = args;
@@ -79,12 +82,15 @@ export class ComposeProject extends pulumi.ComponentResource {
       throwIfComposeProblems(await plainSecretProblems(variables));
       for (const warning of project.warnings) void logWarning(warning, this);
       const recorded = historyOf(await possibleUrns(this), await recordedState());
-      const context = await withVms({ component: this, name, args, opts, history: recorded });
+      const given = { component: this, name, args, opts, history: recorded };
+      await announceServices(given, project.model);
+      const context = await withVms(given);
       const { history } = context;
       const connected = await planAndConnect(context, project);
       const surveys = await preflight(context, connected);
       const images = await chooseImages(this, connected, history);
-      const groundwork = layGroundwork(context, connected, surveys, images);
+      const resting = await restingServices(context, connected);
+      const groundwork = layGroundwork({ ...context, resting }, connected, surveys, images);
       return new ProjectResources(context, connected, groundwork);
     });
     const outputs = declared.then(({ connected, containers }) =>

@@ -16,7 +16,6 @@ export * from "./prove/expect/schema.ts";
 export * from "./read/command.ts";
 export * from "./read/readProject.ts";
 export * from "./read/variables/marks.ts";
-export * from "./review/moves.ts";
 export * from "./review/review.ts";
 export * from "./review/survey.ts";
 export type * from "./review/types.ts";

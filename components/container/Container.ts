@@ -1,7 +1,6 @@
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
-import { holdVmsWithData } from "../host/data/heldVms.ts";
-import { engineHostOf } from "../host/engine/engineShell.ts";
+import { watchDeletions } from "../host/data/deletions.ts";
 import { optionsOnHost } from "../host/optionsOnHost.ts";
 import { componentOptions } from "../internal/pulumi/childOptions.ts";
 import { ensureCommandProvider } from "../internal/pulumi/commandProvider.ts";
@@ -22,11 +21,11 @@ import {
 import { reportGoneHost } from "./declare/goneHost.ts";
 import { withImageCheck } from "./declare/imageCheck.ts";
 import { addressOf, hostPortsOf } from "./declare/outputs.ts";
-import { checkPlace, type Place } from "./declare/place.ts";
+import { formerEngineOf } from "./declare/place.ts";
 import { refuseLargeTexts } from "./declare/processSize.ts";
 import type { Outcome } from "./declare/release.ts";
 import { declareContainer } from "./declare/resource.ts";
-import { keepVolumes, pullImage } from "./declare/volumes.ts";
+import { keepVolumes } from "./declare/volumes.ts";
 import { succeeded } from "./watch/job.ts";
 import { refuseMissing, warnIfPruned } from "./watch/missing.ts";
 import { becomeReady } from "./watch/ready.ts";
@@ -45,7 +44,7 @@ export type { ContainerArgs, Publish };
  *
  * Every change to the container is a Pulumi step that the preview lists. `up` starts a stopped
  * container, and reconnects a container that has lost a network. A preview refuses a published port
- * that is taken, and a move to another machine without the container's data
+ * that is taken, and an edit after which the container would go on without its data
  * (docs/guides/data-on-hosts.md).
  *
  * All outputs are known once the container is ready. A container is ready when its health check
@@ -90,11 +89,6 @@ export class Container extends pulumi.ComponentResource {
    */
   readonly started: Promise<docker.Container>;
   /**
-   * Rejects if the container must not go to its engine, as when its data would stay behind.
-   * @internal
-   */
-  readonly place: Promise<Place>;
-  /**
    * Waits until the container is ready, and rejects if the container has failed.
    * @internal
    */
@@ -116,7 +110,7 @@ export class Container extends pulumi.ComponentResource {
       componentOptions(placed, FORMER_TYPES, CONTAINER_TYPE),
     );
     ensureCommandProvider(this, name);
-    holdVmsWithData(engineHostOf(this));
+    watchDeletions();
 
     const inputs = containerInputs(this, args);
     const life = args.life ?? lifeFromArguments(args);
@@ -125,11 +119,9 @@ export class Container extends pulumi.ComponentResource {
       announceStart = resolve;
     });
     const surveyed = containerContextOf({ component: this, name, inputs, life, opts: placed });
-    this.place = surveyed.then((context) => checkPlace(context, args));
     const children = declareChildrenAsync(this, async () => {
-      const place = await this.place;
       const context = await withImageCheck(await surveyed, args);
-      return declareSteps(context, args, place, announceStart);
+      return declareSteps(context, args, announceStart);
     });
 
     this.started = Promise.race([announcedStart, children.then(({ container }) => container)]);
@@ -189,18 +181,17 @@ export class Container extends pulumi.ComponentResource {
 async function declareSteps(
   context: ContainerContext,
   args: ContainerArgs,
-  place: Place,
   announceStart: (container: docker.Container) => void,
 ) {
-  await pullImage(context);
+  const formerEngine = await formerEngineOf(context);
   await refuseLargeTexts(context.component, context.inputs);
-  const volumes = await keepVolumes(context, args, place);
+  const volumes = await keepVolumes(context, args);
   const wasDisconnected = await reconnect(context, args.restartOnReconnect);
   await warnIfPruned(context);
   const former = await formerRunOf(context, args);
   const declared = await declareContainer(context, args, volumes, former);
   await reportGoneHost(context, declared.container);
-  await refuseMissing(context, declared.container, place);
+  await refuseMissing(context, declared.container, formerEngine);
   const start = await restartIfNeeded(context, args, declared, former);
   announceStart(declared.container);
   await removeHolder(context, volumes.record);

@@ -8,6 +8,7 @@ import { LAB_CONTAINER_DEFAULTS } from "./args/labDefaults.ts";
 import { Container, type Publish } from "./Container.ts";
 import { defaultNames } from "./hit-counter/names.ts";
 import { REDIS, WEB } from "./hit-counter/services.ts";
+import { declareVolumeOf } from "./hit-counter/volume.ts";
 import { dataVolume } from "./volume/dataVolume.ts";
 
 export interface HitCounterArgs {
@@ -104,8 +105,9 @@ export class HitCounter extends pulumi.ComponentResource {
     const names = args.names ?? defaultNames(this, name);
     const webOptions = args.acrossHosts?.webOptions ?? optionsOnOtherHost(this, args, opts);
 
-    // Pulumi deletes the volume when the volume moves, so the container's guard must come first.
-    const isAccepted = Promise.resolve().then(() => this.redis.place.then(Boolean));
+    const isAccepted = Promise.resolve().then(() =>
+      declareVolumeOf(this.redis, `${name}-redis`, names),
+    );
     const hits = dataVolume(
       this,
       `${name}-hits`,
@@ -113,8 +115,6 @@ export class HitCounter extends pulumi.ComponentResource {
         volumeName: gated(names.volume, isAccepted),
         containerName: names.redis,
         labels,
-        source: { resource: name, argument: "names.volume" },
-        user: `${name}-redis`,
       },
       placed,
     );

@@ -1,4 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
+import { watchDeletions } from "../host/data/deletions.ts";
+import { noteVmOfMember } from "../host/data/heldVms.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
 import { gatedExceptInPreview, withoutDependencies } from "../internal/pulumi/gated.ts";
 import { noteHarmless } from "../internal/pulumi/independent.ts";
@@ -8,7 +10,6 @@ import { clientUrl, type MemberIdentity, metricsTarget, peerUrl } from "./args/s
 import { type Cluster, validateCluster } from "./args/validate.ts";
 import { issueCertificates } from "./certificates/certificates.ts";
 import { withFreePorts } from "./members/checkPorts.ts";
-import { holdLastCopy } from "./members/lastCopy.ts";
 import { startMembers } from "./members/members.ts";
 import { describeQuorum, waitForQuorum } from "./members/quorum.ts";
 import { recordMembers } from "./members/roster.ts";
@@ -87,13 +88,14 @@ export class EtcdCluster extends pulumi.ComponentResource {
     noteHarmless(this, opts);
     const options = childOptions(opts, { parent: this });
     const cluster = withFreePorts(withAcceptedFlags(validateCluster(this, name, args, options)));
+    watchDeletions();
+    for (const { host } of cluster.members) noteVmOfMember(host);
     const token = createToken(cluster);
     const certificates = issueCertificates(cluster, token);
     const membership = recordMembers(cluster, token);
     const members = startMembers(cluster, token, certificates, membership);
     const hasHadClients = certificates?.hasHadClients ?? false;
     const quorumStep = waitForQuorum(cluster, token, membership, members, hasHadClients);
-    holdLastCopy(cluster, quorumStep.command);
 
     const afterQuorum = <T>(value: pulumi.Input<T>) =>
       gatedExceptInPreview(withoutDependencies(value), quorumStep.stdout);

@@ -17,6 +17,7 @@ import {
 } from "./access/refusals.ts";
 import { sshOptionsOf } from "./access/sshOptionsOf.ts";
 import { awaitsItsVm, holderOf, vmHolderOf } from "./access/vm.ts";
+import { watchDeletions } from "./data/deletions.ts";
 import { engineChainKey, lastInChain } from "./engine/dependencyChain.ts";
 import { engineRecordOf } from "./engine/engineRecord.ts";
 import { providerEnvironment, providerHosts } from "./engine/engineShell.ts";
@@ -73,6 +74,7 @@ export class RemoteEngine extends pulumi.ComponentResource {
 
   constructor(name: string, args: RemoteEngineArgs, opts?: pulumi.ComponentResourceOptions) {
     super("dockernet:index:RemoteEngine", name, {}, componentOptions(opts));
+    watchDeletions();
     const { connection, identity, resource, storage } = args.host;
     const vm = vmHolderOf(args.host);
     const holder = holderOf(args.host);

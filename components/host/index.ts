@@ -1,5 +1,7 @@
 // What lab/ and stacks/ use of this folder. Nothing here may load Pulumi.
 export * from "./access/dialLimits.ts";
+export * from "./data/recorded.ts";
+export * from "./data/stores.ts";
 export * from "./docker/peers.ts";
 export * from "./docker/source.ts";
 export * from "./engine/dependencyChain.ts";

@@ -1,8 +1,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import type { ConstructResult, Provider } from "@pulumi/pulumi/provider/index.js";
+import { vetoingTransform } from "../host/data/deletions.ts";
 import * as components from "../index.ts";
-import { valueIfKnown } from "../internal/pulumi/sdk.ts";
+import { connection, valueIfKnown } from "../internal/pulumi/sdk.ts";
 import { argumentProblem } from "./argumentProblem.ts";
 import { readArguments } from "./readArguments.ts";
 import { componentOf, isComponent, nameOf, type Property, SCHEMA_TEXT, VERSION } from "./schema.ts";
@@ -52,7 +53,8 @@ export class DockernetProvider implements Provider {
     const { ends } = args;
     if (Array.isArray(ends) && ends.length !== 2)
       throw argumentProblem("ends", `expected 2 ends, got ${ends.length}`);
-    const resource = new componentClass(name, args, options);
+    const transforms = connection() ? [vetoingTransform()] : undefined;
+    const resource = new componentClass(name, args, pulumi.mergeOptions(options, { transforms }));
     const urn = await promised(resource.urn);
     this.built.set(urn, resource);
     const outputs = Object.entries(component.properties).map(([output, property]) => [

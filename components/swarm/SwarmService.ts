@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { lastRunOf } from "../host/access/lastRun.ts";
-import { holdVmsWithData } from "../host/data/heldVms.ts";
+import { watchDeletions } from "../host/data/deletions.ts";
 import { HostScript } from "../host/HostScript.ts";
 import { checked } from "../internal/pulumi/checked.ts";
 import { childOptions, componentOptions } from "../internal/pulumi/childOptions.ts";
@@ -16,7 +16,13 @@ import { declaredNodes } from "./cluster/declaredNodes.ts";
 import type { SwarmCluster } from "./SwarmCluster.ts";
 import type { ServiceFile, SwarmServiceArgs } from "./service/args.ts";
 import { describeServiceChange } from "./service/changes.ts";
-import { refuseImageVolumes, refuseUnseenVolumes } from "./service/imageVolumes.ts";
+import {
+  answerAbout,
+  isFound,
+  refuseImageVolumes,
+  refuseUnseenVolumes,
+} from "./service/imageVolumes.ts";
+import { mayLoseVolumes } from "./service/mounts.ts";
 import { constraintFor } from "./service/nodes.ts";
 import { secretsOfService } from "./service/secrets.ts";
 import {
@@ -80,13 +86,16 @@ export class SwarmService extends pulumi.ComponentResource {
     const known = checked(this, given, (shape) => serviceProblem(shape as ResolvedServiceArgs));
 
     const declared = declaredNodes().ofSwarm(manager, clusterId);
-    for (const { host } of declared) holdVmsWithData(host);
+    watchDeletions();
     const last = lastRunOf(name, manager, this).then(SwarmServiceRecord.read);
     const planned = { component: this, name, args: full, opts, declared };
+    const formerVolumes = last.then((former) =>
+      mayLoseVolumes(full) ? undefined : answerAbout(planned, former?.image),
+    );
     const dataNode = declareChildrenAsync(this, async () => {
-      const node = await placeVolumes(planned);
+      const ofFormerImage = await formerVolumes;
       await refuseImageVolumes(planned, (await last)?.image);
-      return node;
+      return placeVolumes(planned, await last, isFound(ofFormerImage) ? ofFormerImage : []);
     });
     const hasFiles = given.secrets?.length || given.configs?.length;
     const parts = pulumi
@@ -98,7 +107,8 @@ export class SwarmService extends pulumi.ComponentResource {
           clusterId: id,
           last: former,
         });
-        if (former && former.spec !== placed.spec) await refuseUnseenVolumes(planned, former.image);
+        if (former && former.spec !== placed.spec)
+          await refuseUnseenVolumes(planned, former.image, await formerVolumes);
         return placed;
       });
     const owner = stackOwner();

@@ -1,5 +1,14 @@
-import { endpointOf, isSameMachine, type Machine, machineOf } from "../../components/host/index.ts";
 import {
+  endpointOf,
+  isOnSameMachine,
+  isSameMachine,
+  type Machine,
+  machineOf,
+  recordedMachinesIn,
+  recordedServicesIn,
+} from "../../components/host/index.ts";
+import {
+  childUrn,
   EtcdQuorumRecord,
   inPlain,
   LOCAL_COMMAND,
@@ -48,9 +57,28 @@ export function resourcesToForget(
   const emptied = onHost
     .filter(({ urn }) => !elsewhere.some((each) => each.urn === urn))
     .map(({ parent }) => parent);
+  const records = recordsOfLostStores(resources, dialling);
   return resources.filter(
-    (each) => onHost.includes(each) || (emptied.includes(each.parent) && isLocalStep(each)),
+    (each) =>
+      onHost.includes(each) ||
+      records.includes(each.urn) ||
+      (emptied.includes(each.parent) && isLocalStep(each)),
   );
+}
+
+/** A swarm service outlives the node that had its data. Returns the URNs of such services' records. */
+function recordsOfLostStores(
+  resources: readonly StoredResource[],
+  dialling: readonly StoredResource[],
+): string[] {
+  const state = resources.map(inPlain);
+  const lost = recordedMachinesIn(state).filter(({ resource }) =>
+    dialling.some(({ urn }) => urn === resource.urn),
+  );
+  return recordedServicesIn(state)
+    .filter(({ ids: [urn = ""] }) => typeIn(urn) === "dockernet:index:SwarmService")
+    .filter(({ mounts }) => mounts.some((each) => lost.some((one) => isOnSameMachine(one, each))))
+    .map(({ ids: [urn = ""] }) => childUrn(urn, LOCAL_COMMAND, `${nameIn(urn)}-data`));
 }
 
 /**

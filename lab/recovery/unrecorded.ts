@@ -1,4 +1,4 @@
-import { isAnonymous } from "../../components/container/index.ts";
+import { isAnonymous } from "../../components/host/index.ts";
 import {
   COMPOSE_PROJECT,
   CREATOR_LABEL,

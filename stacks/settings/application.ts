@@ -12,7 +12,7 @@ import {
   PROJECT_TYPE,
   planProject,
   readProject,
-  renameAndMoveProblems,
+  renameProblem,
   type Site,
   throwIfComposeProblems,
   unknownServiceProblems,
@@ -55,8 +55,8 @@ function checkedPlan(config: Config, state: readonly StoredResource[]): Applicat
   const plan = planProject(project, (service) => siteOf(config, service), settings, history);
   if (!config.labs.includes("swarm")) throwIfComposeProblems(missingSwarmProblems(plan));
   throwIfComposeProblems(expectationProblems(project.model, settings.expect));
-  // Refuse a move before the update starts to prepare the new host.
-  throwIfComposeProblems(renameAndMoveProblems(plan, history));
+  const renamed = renameProblem(plan, history);
+  if (renamed) throw new ComposeError(renamed.message);
   const source = {
     files: settings.files.map((file) => resolve(PROJECT, file)),
     envFiles: settings.envFiles.map((file) => resolve(PROJECT, file)),

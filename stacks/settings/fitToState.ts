@@ -5,7 +5,6 @@ import { downgradeProblem } from "./downgrade.ts";
 import { swarmCounterProblem } from "./hitCounters.ts";
 import { withKnownHosts } from "./knownHosts.ts";
 import { withRecordedImages } from "./recordedImages.ts";
-import { redisMoveProblem } from "./redisHome.ts";
 import type { Config } from "./resolved.ts";
 
 /**
@@ -15,10 +14,7 @@ import type { Config } from "./resolved.ts";
  */
 export function fitToState(given: Config, state: readonly StoredResource[]): Config {
   const config = withKnownHosts(withRecordedImages(given, state), state);
-  const problem =
-    downgradeProblem(config, state) ??
-    redisMoveProblem(config, state) ??
-    swarmCounterProblem(config, state);
+  const problem = downgradeProblem(config, state) ?? swarmCounterProblem(config, state);
   if (problem !== undefined) throw new RunError(problem);
   return withApplication(config, state);
 }

@@ -1,73 +1,67 @@
 import * as pulumi from "@pulumi/pulumi";
 import { vmHolderOf } from "../../host/access/vm.ts";
-import { guardData, guardsData } from "../../host/data/guard.ts";
-import { holdVmsWithData } from "../../host/data/heldVms.ts";
-import { formerHoldersOf, holdersOf, isLeftBehind } from "../../host/data/holders.ts";
+import { formerHoldersOf, holdersOf } from "../../host/data/places.ts";
 import { engineHostOf } from "../../host/engine/engineShell.ts";
 import type { SshHost } from "../../host/machines/host.ts";
-import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
-import type { KeptData } from "../../internal/state/records/data.ts";
+import { connection, valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
+import { type History, serviceOf } from "../plan/history.ts";
 import type { RecordedVm } from "../plan/record.ts";
 import { ComposeError } from "../read/command.ts";
-import { containersLosing, dataOn, withoutLostData } from "../review/lostData.ts";
 import type { ProjectContext } from "./types.ts";
 
 /**
- * Holds the VMs that have data, and makes the project's logins the first logins of their VMs. The
+ * Makes the project's logins the first logins of their VMs. The
  * login of a later resource may wait for the project, which would then wait for that login.
  */
 export function watchVmsEarly(project: Pick<ProjectContext, "component" | "args">): void {
   for (const host of Object.values(hostsOf(project))) {
-    holdVmsWithData(host);
     // `withVms` reports a failure.
     vmHolderOf(host)?.identity.catch(() => undefined);
   }
 }
 
 /**
- * Throws if the update replaces a VM that holds data of the project. Otherwise returns the
- * context with the VMs' data holders, and with a history that no longer expects the data whose loss
- * is accepted.
+ * Returns the context with the VMs' data holders, and with a history that no longer expects the data
+ * of a replaced VM. The ledger judges that loss.
  */
 export async function withVms(context: ProjectContext): Promise<ProjectContext> {
-  const vms = Object.entries(hostsOf(context)).filter(([, host]) => host.resource);
-  if (vms.length === 0 || !guardsData()) return context;
-  await refuseAfterFailedVm(vms);
-  const changes = await Promise.all(vms.map(([name, host]) => changeOn(context, name, host)));
-  await guardData(context.component, {
-    former: changes.flatMap(({ former }) => former),
-    lost: changes.flatMap(({ lost }) => lost),
-  });
-  const allLost = changes.flatMap(({ vm }) => vm.lostContainers ?? []);
-  return {
-    ...context,
-    vms: Object.fromEntries(changes.map(({ name, vm }) => [name, vm])),
-    history: withoutLostData(context.history, allLost),
-  };
-}
-
-interface VmChange {
-  readonly name: string;
-  /** What this update records for the host. */
-  readonly vm: RecordedVm;
-  readonly former: readonly KeptData[];
-  readonly lost: readonly KeptData[];
-}
-
-async function changeOn(context: ProjectContext, name: string, host: SshHost): Promise<VmChange> {
   const { history } = context;
+  const hosts = Object.entries(hostsOf(context)).filter(([, host]) => host.resource);
+  if (hosts.length === 0 || !connection()) return context;
+  await refuseAfterFailedVm(hosts);
+  const vms: Record<string, RecordedVm> = {};
+  for (const [name, host] of hosts) vms[name] = await vmRecordOf(history, name, host);
+
+  const lost = Object.values(vms).flatMap(({ lostContainers = [] }) => lostContainers);
+  return { ...context, vms, history: withoutLostData(history, lost) };
+}
+
+/** Returns a history in which no engine has created the mounts of these containers. */
+export function withoutLostData(history: History, lostContainers: readonly string[]): History {
+  const containers = [...history.containers].map(([resource, container]) => {
+    const isLost = lostContainers.includes(entryOf(resource, container.readyId));
+    return [resource, isLost ? { ...container, hasBeenReady: false } : container] as const;
+  });
+  return { ...history, containers: new Map(containers) };
+}
+
+const entryOf = (resource: string, readyId = ""): string => `${resource} ${readyId}`;
+
+async function vmRecordOf(history: History, name: string, host: SshHost): Promise<RecordedVm> {
   const recorded = history.record?.vms?.[name];
-  const now = await holdersOf(host);
-  const holders = recorded ?? (await formerHoldersOf(host));
-  const naming = { component: context.name, host: nameInMessages(name, host) };
-  const former = dataOn(name, holders, history).map((data) => ({ ...data, ...naming }));
-  const lost = former.filter((data) => isLeftBehind(data, now));
-  const vm = {
-    volume: now.volume ?? holders.volume,
-    folder: now.folder ?? holders.folder,
-    lostContainers: lost.length > 0 ? containersLosing(lost, history) : recorded?.lostContainers,
-  };
-  return { name, vm, former, lost };
+  const former = recorded ?? (await formerHoldersOf(host));
+  const { volume = former.volume, folder = former.folder } = await holdersOf(host);
+  if (volume === former.volume && folder === former.folder)
+    return { volume, folder, lostContainers: recorded?.lostContainers };
+  return { volume, folder, lostContainers: containersOn(history, name) };
+}
+
+/** Returns the value of `lostContainers` for a host. A project without `hosts` has the host "". */
+export function containersOn({ record, containers }: History, host: string): string[] {
+  const hostOf = (resource: string) => record?.services[serviceOf(record, resource) ?? ""]?.host;
+  return [...containers]
+    .filter(([resource]) => (hostOf(resource) ?? "") === host)
+    .map(([resource, { readyId }]) => entryOf(resource, readyId));
 }
 
 const nameInMessages = (name: string, host: SshHost): string => name || (host.name ?? "the host");

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Engine } from "../../host/engine/engine.ts";
 import type { SshHost } from "../../host/machines/host.ts";
+import type { RestingService } from "../../internal/state/records/data.ts";
 import type { SwarmMembership } from "../../internal/util/inspected.ts";
 import type { ComposeProjectArgs } from "../args.ts";
 import type { History } from "../plan/history.ts";
@@ -17,6 +18,8 @@ export interface ProjectContext {
   readonly history: History;
   /** The data holders of the hosts that the program creates, as of this update. */
   readonly vms?: ProjectRecord["vms"];
+  /** The services that have stores, but no container after this update. */
+  readonly resting?: readonly RestingService[] | undefined;
 }
 
 /** How Pulumi reaches the engine of a site, and the settings of the resources there. */

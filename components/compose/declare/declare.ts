@@ -202,7 +202,6 @@ export class ProjectResources {
             containerName: this.stoppingFirst(service, name),
             release: roleOf(name),
             keptVolumeNotice,
-            project: this.name,
           },
           options,
         ),

@@ -6,6 +6,7 @@ import { gated } from "../../internal/pulumi/gated.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { valueIfKnown, watchFailures } from "../../internal/pulumi/sdk.ts";
 import { ComposeRecord } from "../../internal/state/records/container.ts";
+import { DataRecord } from "../../internal/state/records/data.ts";
 import type { ConnectedPlan, ProjectContext } from "../connect/types.ts";
 import { recordOf } from "../plan/record.ts";
 import type { PlannedSite } from "../plan/types.ts";
@@ -53,15 +54,18 @@ export function layGroundwork(
  * this resource last, which then names the data that has stayed.
  */
 function declareRecord(
-  { component, name, opts, vms }: ProjectContext,
+  { component, name, opts, vms, resting }: ProjectContext,
   connected: ConnectedPlan,
 ): pulumi.Resource {
   const { plan, swarm } = connected;
   const owner = stackOwner();
-  const environment = ComposeRecord.write({
-    plan: JSON.stringify({ ...recordOf(plan), owner, swarm, vms }),
-    keptData: keptDataNotice(connected),
-  });
+  const environment = {
+    ...ComposeRecord.write({
+      plan: JSON.stringify({ ...recordOf(plan), owner, swarm, vms }),
+      keptData: keptDataNotice(connected),
+    }),
+    ...DataRecord.write({ resting }),
+  };
   const inputs = { environment, delete: 'printf %s "$KEPT"' };
   const options = { ...commandOptions(component), parent: component, dependsOn: opts?.dependsOn };
   return construct(local.Command, `${name}-record`, inputs, options);

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
-import { mayHoldData } from "../../container/args/mounts.ts";
-import { folderAbove, pathsOverlap } from "../model/paths.ts";
+import { mayHoldData } from "../../host/data/stores.ts";
+import { pathsOverlap } from "../model/paths.ts";
 import type { ComposeModel, Service } from "../model/types.ts";
 import type { PlannedBind, PlannedService, Store, StoreId } from "./types.ts";
 
@@ -46,13 +46,4 @@ export function storesOverlap(one: StoreId, other: StoreId): boolean {
   if (one.kind === "volume") return one.value === other.value;
   const areComparable = posix.isAbsolute(one.value) === posix.isAbsolute(other.value);
   return areComparable && pathsOverlap(one.value, other.value);
-}
-
-/** True if a store is, or overlaps, a store of an update that may have had another `hostFolder`. */
-export function continues(store: Store, former: StoreId): boolean {
-  if (storesOverlap(store, former)) return true;
-  const { kind, source } = store;
-  if (kind !== "folder" || former.kind !== "folder" || posix.isAbsolute(source)) return false;
-  if (posix.isAbsolute(former.value)) return folderAbove(former.value, source) !== undefined;
-  return !store.isExternal && pathsOverlap(source, former.value);
 }

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { mayHoldData } from "../../container/args/mounts.ts";
+import { mayHoldData } from "../../host/data/stores.ts";
 import { abridged } from "../../internal/util/lists.ts";
 import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import { folderAbove, isWithin, pathsOverlap } from "../model/paths.ts";

@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { mayHoldData } from "../../container/args/mounts.ts";
+import { mayHoldData } from "../../host/data/stores.ts";
 import { COMPOSE_SERVICE } from "../../internal/util/dockerNames.ts";
 import { isStopped, portsHeldBy } from "../../internal/util/hostPorts.ts";
 import type { InspectedContainer, InspectedNetwork } from "../../internal/util/inspected.ts";

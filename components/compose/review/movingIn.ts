@@ -1,4 +1,5 @@
-import { isAnonymous, mountsOf } from "../../container/args/mounts.ts";
+import { mountsOf } from "../../container/args/mounts.ts";
+import { isAnonymous } from "../../host/data/stores.ts";
 import { COMPOSE_PROJECT } from "../../internal/util/dockerNames.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 import { quoteIfNeeded } from "../../internal/util/quote.ts";

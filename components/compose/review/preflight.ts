@@ -1,7 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { keepContainers } from "../../container/declare/context.ts";
-import { guardData, guardsData } from "../../host/data/guard.ts";
-import { RENAME_REMEDY } from "../../host/data/renamedVolumes.ts";
 import { engineOf } from "../../host/engine/engine.ts";
 import { sshDestinationsOf } from "../../host/engine/engineShell.ts";
 import { isLab, labRecoverCommand, recoverCommand } from "../../internal/pulumi/commandLines.ts";
@@ -15,8 +13,8 @@ import type { PlannedSite } from "../plan/types.ts";
 import { ComposeError } from "../read/command.ts";
 import { throwIfComposeProblems } from "../read/readProject.ts";
 import { renamedStackProblems } from "./renamedStack.ts";
-import { lostByRenames } from "./renamedVolumes.ts";
 import { onSite, reviewPlan } from "./review.ts";
+import { declareStores } from "./stores.ts";
 import { surveySite } from "./survey.ts";
 import type { Survey } from "./types.ts";
 
@@ -25,9 +23,11 @@ import type { Survey } from "./types.ts";
  * what the engines have. Throws a ComposeError if the update must not go ahead.
  */
 export async function preflight(
-  { component, name, history }: ProjectContext,
-  { plan, connectionTo, early }: ConnectedPlan,
+  context: ProjectContext,
+  connected: ConnectedPlan,
 ): Promise<ReadonlyMap<PlannedSite, Survey>> {
+  const { component, name, history } = context;
+  const { plan, connectionTo, early } = connected;
   const owner = stackOwner();
   // A lab refuses every rename of its stack.
   if (!isLab())
@@ -63,12 +63,7 @@ export async function preflight(
     recovery: recoveryAdvice(shells, plan.project.model.name),
   };
   const { problems, warnings, notes } = reviewPlan(plan, history, surveys, ownStack);
-  if (problems.length === 0 && guardsData()) {
-    const lost = plan.sites.flatMap((site) =>
-      lostByRenames({ plan, site, history, facts: surveys.get(site) }, name),
-    );
-    await guardData(component, { former: [], lost, remedy: RENAME_REMEDY });
-  }
+  if (problems.length === 0) await declareStores(context, connected, surveys);
   for (const note of notes) await logInfo(note, component);
   for (const warning of warnings) await logWarning(warning, component);
   throwIfComposeProblems(problems.map(({ message }) => message));

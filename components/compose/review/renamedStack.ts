@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { renamedStackProblem } from "../../container/volume/renamedStack.ts";
+import { renamedStackProblem } from "../../host/data/renamedStack.ts";
 import { formerServicesOf } from "../plan/formerServices.ts";
 import type { History } from "../plan/history.ts";
 import { holdsData } from "../plan/stores.ts";

@@ -30,6 +30,7 @@ function volumeProblems({ plan, site, history }: RuleInput, facts: Survey): stri
     site.services.flatMap(volumesOf).map(({ source, value }) => [source, value]),
   );
   const usedVolumes = Object.entries(history.record?.services ?? {})
+    .filter(([, { machine }]) => machine === site.machine)
     .filter(([service]) => firstContainerOf(history, service)?.hasBeenReady)
     .flatMap(([, { volumes }]) => volumes);
   return [...names].flatMap(([key, name]) => {

@@ -4,7 +4,6 @@ import type { ComposePlan, PlannedSite } from "../plan/types.ts";
 import { copyNotes, folderProblems, folderWarnings, hostDataWarnings } from "./folders.ts";
 import { handoverProblems } from "./handovers.ts";
 import { leftVolumeWarnings } from "./leftVolumes.ts";
-import { renameAndMoveProblems } from "./moves.ts";
 import { movingInProblems } from "./movingIn.ts";
 import { otherOwnerProblems } from "./otherOwners.ts";
 import { requirementProblems } from "./requirements.ts";
@@ -20,11 +19,10 @@ export function reviewPlan(
   surveys: ReadonlyMap<PlannedSite, Survey>,
   ownStack: OwnStack,
 ): Review {
-  const problems = renameAndMoveProblems(plan, history).map(
-    (message): Problem => ({ id: "moved", message: forTerminal(message) }),
-  );
-  if (problems.length > 0) return { problems, warnings: [], notes: [] };
+  const renamed = renameProblem(plan, history);
+  if (renamed) return { problems: [renamed], warnings: [], notes: [] };
 
+  const problems: Problem[] = [];
   const warnings = [...leftVolumeWarnings(plan, history), ...hostDataWarnings(plan)].map(
     forTerminal,
   );
@@ -42,6 +40,17 @@ export function reviewPlan(
   // must see them before stopping the application.
   const isRefused = problems.some(({ id }) => id !== "compose-running");
   return isRefused ? { problems, warnings: [], notes: [] } : { problems, warnings, notes };
+}
+
+/** The folder's name or a variable can rename a project without any edit of the program. */
+export function renameProblem({ project }: ComposePlan, { record }: History): Problem | undefined {
+  const { name } = project.model;
+  if (!record || record.projectName === name || project.isNamed) return undefined;
+  const message =
+    `the project's name would change from ${record.projectName} to ${name}, ` +
+    "and its services would start with new, empty volumes. " +
+    `Set projectName to ${record.projectName} to keep the data, or to ${name} to start anew`;
+  return { id: "moved", message: forTerminal(message) };
 }
 
 export const onSite = ({ host }: PlannedSite, message: string): string =>

@@ -149,11 +149,6 @@ export interface ContainerArgs extends Limits {
    */
   readonly keptVolumeNotice?: (volume: AnonymousVolume) => string;
   /**
-   * The name of the container's `ComposeProject`, under which a loss of data is accepted.
-   * @internal
-   */
-  readonly project?: string;
-  /**
    * Coordinates the container with the other containers of its Compose project.
    * @internal
    */

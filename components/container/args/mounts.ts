@@ -1,12 +1,9 @@
 import { posix } from "node:path";
-import type * as docker from "@pulumi/docker";
-import type * as pulumi from "@pulumi/pulumi";
-import type { AnonymousVolume, Storage } from "../../internal/state/records/container.ts";
+import { type ContainerMounts, isAnonymous } from "../../host/data/stores.ts";
+import type { AnonymousVolume } from "../../internal/state/records/container.ts";
 import type { InspectedContainer } from "../../internal/util/inspected.ts";
 
-export type Mounts = Partial<
-  pulumi.Unwrap<Pick<docker.ContainerArgs, "volumes" | "tmpfs" | "mounts">>
->;
+export type Mounts = ContainerMounts;
 
 export const normalizeContainerPath = (path = ""): string => posix.resolve("/", path);
 
@@ -49,11 +46,6 @@ export const mountsOf = (found: InspectedContainer | undefined): Mounted =>
   (found?.Mounts ?? []).map(({ Name, Destination }) => ({ source: Name, target: Destination }));
 
 /**
- * Returns true if a volume's name was generated, as for an anonymous volume: 64 hexadecimal digits.
- */
-export const isAnonymous = (volume: string): boolean => /^[0-9a-f]{64}$/.test(volume);
-
-/**
  * Returns the anonymous volumes among a container's mounts. The second argument holds the mounts
  * that the Pulumi program declared for that container.
  */
@@ -70,24 +62,3 @@ export const anonymousVolumesIn = (
     .filter(
       ({ source, target }) => isAnonymous(source) && !hasOtherMountAt({ volumes, tmpfs }, target),
     );
-
-/** False for sockets and system paths, which many programs mount writable. */
-export const mayHoldData = (hostPath: string): boolean =>
-  !/\.sock$|^\/(dev|proc|sys|etc\/localtime|etc\/timezone)(\/|$)/.test(hostPath);
-
-type Store = Storage & { readonly kind: "volume" | "folder" };
-
-/** Returns the named volumes and the writable folders among a container's mounts. */
-export function storageOf({ volumes, mounts }: Mounts): Store[] {
-  const storage: Store[] = [];
-  for (const { volumeName, hostPath, readOnly } of volumes ?? []) {
-    if (volumeName) storage.push({ kind: "volume", value: volumeName });
-    if (hostPath && !readOnly) storage.push({ kind: "folder", value: hostPath });
-  }
-  for (const { type, source, readOnly } of mounts ?? []) {
-    if (!source || isAnonymous(source)) continue;
-    if (type === "volume") storage.push({ kind: "volume", value: source });
-    if (type === "bind" && !readOnly) storage.push({ kind: "folder", value: source });
-  }
-  return storage;
-}

@@ -3,14 +3,16 @@ import { local } from "@pulumi/command";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { replacedWithVm } from "../../host/engine/vmTrigger.ts";
+import { knownLater } from "../../internal/pulumi/gated.ts";
 import { isImageId } from "../../internal/pulumi/imageIds.ts";
-import { logWarning } from "../../internal/pulumi/log.ts";
 import { unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { type AnonymousVolume, VolumesRecord } from "../../internal/state/records/container.ts";
+import { DataRecord } from "../../internal/state/records/data.ts";
 import { nonEmptyOrUndefined } from "../../internal/util/lists.ts";
 import { quoteIfNeeded } from "../../internal/util/quote.ts";
 import type { ContainerArgs } from "../args/args.ts";
 import {
+  anonymousVolumesIn,
   anonymousVolumesToMount,
   declaredAnonymousPaths,
   hasOtherMountAt,
@@ -19,9 +21,7 @@ import {
 } from "../args/mounts.ts";
 import { existingAnonymousVolumes } from "./adoption.ts";
 import type { ContainerContext } from "./context.ts";
-import type { Place } from "./place.ts";
-import { guardAgainstRename } from "./renamedStack.ts";
-import { guardRenamedVolumes } from "./renamedVolumes.ts";
+import { declareStores } from "./place.ts";
 import { declareContainerStep, recordedStep } from "./steps.ts";
 import { takeOverPhaseOf } from "./takeOver.ts";
 
@@ -51,7 +51,7 @@ export interface KeptVolumes {
  * image only while creating the container, which is too late to read the volumes that the image
  * declares.
  */
-export async function pullImage(context: ContainerContext): Promise<void> {
+async function pullImage(context: ContainerContext): Promise<void> {
   const { image, removeVolumes } = context.inputs;
   if (removeVolumes || isImageId(image)) return;
   const options = replacedWithVm(context.component, {
@@ -76,15 +76,14 @@ export async function pullImage(context: ContainerContext): Promise<void> {
  */
 export async function keepVolumes(
   context: ContainerContext,
-  { keptVolumeNotice: noticeOf, release }: ContainerArgs,
-  place: Place,
+  { keptVolumeNotice: noticeOf }: ContainerArgs,
 ): Promise<KeptVolumes> {
   const { inputs } = context;
-  // A Compose project guards the data of all its containers.
-  const ownership = release || inputs.removeVolumes ? undefined : await guardAgainstRename(context);
-  if (!release) await guardRenamedVolumes(context);
-  if (inputs.removeVolumes) return { all: [], record: await recordNamedData(context, place) };
+  if (inputs.removeVolumes) return { all: [], record: await recordNamedData(context) };
   const last = VolumesRecord.read(await recordedStep(context, "volumes"))?.anonymous;
+  // A refusal comes before the pull, unless only the image's volumes show the loss.
+  await declareStores(context, last ?? anonymousVolumesIn(context.old?.mounts ?? [], context.old));
+  await pullImage(context);
   const [image, wanted] = await Promise.all([
     valueIfKnown(inputs.image),
     valueIfKnown({ volumes: inputs.volumes, tmpfs: inputs.tmpfs, mounts: inputs.mounts }),
@@ -122,25 +121,23 @@ export async function keepVolumes(
   const allIfKnown = pulumi.output(
     isSettled || !pulumi.runtime.isDryRun() ? all : (unknown as AnonymousVolume[]),
   );
-  if (wanted) await warnOfUnmounted(context, all, wanted);
+  const stores = await declareStores(context, all);
+  const isKnown = (await valueIfKnown(allIfKnown)) !== undefined;
   const notice = noticeOf && allIfKnown.apply((volumes) => printCommand(volumes.map(noticeOf)));
-  const variables = {
+  const environment = {
     ...VolumesRecord.write({ anonymous: allIfKnown }),
-    ...(await place.recordOf?.(await valueIfKnown(allIfKnown))),
+    ...(isKnown ? stores : DataRecord.write({ mounts: knownLater() })),
   };
   const record = declareContainerStep(context, "volumes", local.Command, {
-    environment: ownership?.apply((storage) => ({ ...variables, ...storage })) ?? variables,
+    environment,
     delete: notice as pulumi.Output<string> | undefined,
   });
   return { all: allIfKnown, found, problem, record };
 }
 
 /** A container whose anonymous volumes are removed needs the step only for its other data. */
-async function recordNamedData(
-  context: ContainerContext,
-  place: Place,
-): Promise<pulumi.Resource | undefined> {
-  const environment = (await place.recordOf?.([])) ?? {};
+async function recordNamedData(context: ContainerContext): Promise<pulumi.Resource | undefined> {
+  const environment = await declareStores(context, []);
   if (Object.keys(environment).length === 0) return undefined;
   return declareContainerStep(context, "volumes", local.Command, { environment });
 }
@@ -177,26 +174,6 @@ async function imageVolumes(
     return pulumi.runtime.isDryRun()
       ? {}
       : { problem: `cannot read the volumes of the image of ${name}: ${(error as Error).message}` };
-  }
-}
-
-async function warnOfUnmounted(
-  { old, component }: ContainerContext,
-  all: readonly AnonymousVolume[],
-  wanted: Mounts,
-): Promise<void> {
-  const sources = ({ volumes, tmpfs }: Mounts) => [
-    ...(volumes ?? []).flatMap(({ volumeName }) => volumeName || []),
-    ...anonymousVolumesToMount(all, { volumes, tmpfs }).map(({ source }) => source),
-  ];
-  if (!old) return;
-  const mounted = [...sources(wanted), ...(wanted.mounts ?? []).map(({ source }) => source)];
-  const unmounted = sources(old).filter((each) => !mounted.includes(each));
-  for (const source of unmounted) {
-    const advice =
-      "The volume stays on the engine: mount it again, " +
-      `or remove it with docker volume rm ${quoteIfNeeded(source)} (it may be the only copy of its data)`;
-    await logWarning(`the new container does not mount the volume ${source}. ${advice}`, component);
   }
 }
 

@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
+import { VOLUME_TYPE } from "../../host/data/volumes.ts";
 import { possibleUrns } from "../../internal/pulumi/sdk.ts";
 import { recordedChild, storedChild } from "../../internal/state/fromSdk.ts";
 import { childUrn, nameIn } from "../../internal/util/urn.ts";
 import { COMPONENT_TYPE, CONTAINER_TYPE } from "../declare/context.ts";
-import { VOLUME_TYPE } from "../volume/dataVolume.ts";
 
 type Names = Readonly<Record<"redis" | "web" | "volume", Promise<string>>>;
 

@@ -1,6 +1,7 @@
 import { local } from "@pulumi/command";
 import type * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
+import type { Engine } from "../../host/engine/engine.ts";
 import { wrongEngineRefusal } from "../../host/engine/otherEngines.ts";
 import { probesOn, reportDrift } from "../../internal/pulumi/probing.ts";
 import { valueIfKnown } from "../../internal/pulumi/sdk.ts";
@@ -10,7 +11,6 @@ import {
   inspectRecordedContainer,
   reportUnchecked,
 } from "../declare/context.ts";
-import type { Place } from "../declare/place.ts";
 import { declareContainerStep } from "../declare/steps.ts";
 
 // Handles a container that was removed outside Pulumi, for example by `docker system prune`. The
@@ -62,7 +62,7 @@ export async function warnIfPruned(context: ContainerContext): Promise<void> {
 export async function refuseMissing(
   context: ContainerContext,
   container: docker.Container,
-  { formerEngine }: Place,
+  formerEngine: Engine | undefined,
 ): Promise<void> {
   const { old, name, component, engine } = context;
   if (!old || (await valueIfKnown(container.id)) !== old.id) return;

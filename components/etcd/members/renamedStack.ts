@@ -1,4 +1,4 @@
-import { renamedStackProblem } from "../../container/volume/renamedStack.ts";
+import { renamedStackProblem } from "../../host/data/renamedStack.ts";
 import { stepIdOf } from "../../host/script/step.ts";
 import { stackOwner } from "../../internal/pulumi/ownLabels.ts";
 import { possibleUrns, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";

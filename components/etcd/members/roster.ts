@@ -9,8 +9,8 @@ import { refusal, unknown, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { EtcdRosterRecord } from "../../internal/state/records/etcd.ts";
 import type { Cluster } from "../args/validate.ts";
 import { describeLeavers } from "./changes.ts";
+import { declareCopies } from "./copies.ts";
 import { planHistory } from "./history.ts";
-import { guardLastCopy } from "./lastCopy.ts";
 import { digestOfRoster, type RecordedRoster, recordedRoster } from "./recordedRoster.ts";
 import {
   asHostId,
@@ -44,7 +44,7 @@ export interface Membership {
 export function recordMembers(cluster: Cluster, token: pulumi.Output<string>): Membership {
   const { name, continueFrom, options } = cluster;
   const settings = pulumi.output({ members: membersWithHosts(cluster), token, continueFrom });
-  const decision = gated(settings, guardLastCopy(cluster, settings, token)).apply((declared) =>
+  const decision = gated(settings, declareCopies(cluster, token)).apply((declared) =>
     decide(cluster, declared),
   );
   // A request to recover the cluster from one member (`continueFrom`) is recorded with the time of
@@ -100,6 +100,8 @@ async function announceRecovery(
   stdout: pulumi.Output<string>,
 ): Promise<void> {
   const [decided, recorded] = await Promise.all([valueIfKnown(decision), valueIfKnown(stdout)]);
+  if (decided?.isNew && decided.next.exists === "lost")
+    await logWarning(`etcd cluster ${name}: all etcd data is lost`, component);
   if (!decided?.warning) return;
   if (recorded !== undefined && recorded !== rosterText(decided.next)) {
     const fact =

@@ -6,7 +6,6 @@ import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 import { prefixOfToken } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import { firstReleaseEtcdToken } from "../compat/firstReleaseToken.ts";
-import { guardReplacedCluster } from "./lastCopy.ts";
 import { refuseRenamedPrefix } from "./renamedStack.ts";
 
 /**
@@ -15,7 +14,7 @@ import { refuseRenamedPrefix } from "./renamedStack.ts";
  */
 export function createToken(cluster: Cluster): pulumi.Output<string> {
   const { name, options } = cluster;
-  const accepted = refuseRenamedPrefix(cluster).then(() => guardPrefix(cluster));
+  const accepted = refuseRenamedPrefix(cluster);
   const tokenPrefix = gated(cluster.tokenPrefix, accepted);
   const formerToken = firstReleaseEtcdToken(name, tokenPrefix);
   const { stdout } = new HostScript(
@@ -33,12 +32,6 @@ export function createToken(cluster: Cluster): pulumi.Output<string> {
   );
   if (!pulumi.runtime.isDryRun()) return stdout;
   return pulumi.output(formerToken).apply((token) => (token ? pulumi.output(token) : stdout));
-}
-
-/** Throws if a new `tokenPrefix` replaces a cluster with data, unless that loss is accepted. */
-async function guardPrefix(cluster: Cluster): Promise<void> {
-  const token = await recordedToken(cluster);
-  if (token && token !== (await keptToken(cluster))) await guardReplacedCluster(cluster, token);
 }
 
 async function recordedToken({ component }: Cluster): Promise<string | undefined> {

@@ -84,9 +84,7 @@ function nameOfEngine(engine: Engine | undefined): string {
 
 async function otherEnginesOf(component: pulumi.Resource, own: Engine): Promise<RecordedEngine[]> {
   const providers = (await recordedState()).filter(({ type }) => type === DOCKER_PROVIDER);
-  const recorded = providers.map((provider) =>
-    cached(engines(), provider.urn, () => engineOfProvider(component, provider)),
-  );
+  const recorded = providers.map((provider) => recordedEngineOf(provider, component));
   const routeOf = ({ shell }: Engine) => [shell.interpreter, shell.environment];
   return (await Promise.all(recorded)).filter(
     ({ engine }) => !isDeepStrictEqual(routeOf(engine), routeOf(own)),
@@ -95,8 +93,15 @@ async function otherEnginesOf(component: pulumi.Resource, own: Engine): Promise<
 
 const engines = perRun(() => new Map<string, Promise<RecordedEngine>>());
 
+/** Returns the engine that a Docker provider of the state has reached. */
+export const recordedEngineOf = (
+  provider: StoredResource,
+  component?: pulumi.Resource,
+): Promise<RecordedEngine> =>
+  cached(engines(), provider.urn, () => engineOfProvider(component, provider));
+
 async function engineOfProvider(
-  component: pulumi.Resource,
+  component: pulumi.Resource | undefined,
   { urn, outputs = {} }: StoredResource,
 ): Promise<RecordedEngine> {
   const asText = (value: unknown) => (Array.isArray(value) ? JSON.stringify(value) : value);

@@ -8,7 +8,7 @@ import type { InvokeResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import messages from "@pulumi/pulumi/proto/resource_pb.js";
 import * as dependencies from "@pulumi/pulumi/runtime/dependsOn.js";
 import { cached } from "../util/objects.ts";
-import { childUrn, nameIn, typeIn } from "../util/urn.ts";
+import { inheritedUrns } from "../util/urn.ts";
 import { isProgrammingError } from "../util/userError.ts";
 
 // This file holds every use of undocumented internals of Pulumi's SDK. Each function throws if the
@@ -309,20 +309,8 @@ async function findUrns(resource: pulumi.Resource): Promise<readonly string[]> {
       ...internal<pulumi.Output<string>[]>(resource, "__aliases"),
     ])) ?? [];
   if (!own[0]?.split("::")[2]?.includes("$")) return own;
-  const [parent = "", ...formerParents] = await possibleUrns(
-    internal(resource, "__parentResource"),
-  );
-  const inherited = formerParents.flatMap((former) =>
-    own.map((urn) => {
-      const name = nameIn(urn);
-      const parentName = nameIn(parent);
-      const formerName = name.startsWith(parentName)
-        ? nameIn(former) + name.slice(parentName.length)
-        : name;
-      return childUrn(former, typeIn(urn), formerName);
-    }),
-  );
-  return [...new Set([...own, ...inherited])];
+  const parents = await possibleUrns(internal(resource, "__parentResource"));
+  return [...new Set([...own, ...inheritedUrns(own, parents)])];
 }
 
 /**

@@ -25,6 +25,8 @@ export interface StoredResource {
   readonly delete?: boolean | undefined;
   /** True for a resource that Pulumi has deleted, and has yet to create again. */
   readonly pendingReplacement?: boolean | undefined;
+  /** True for a resource that the program has only read. */
+  readonly external?: boolean | undefined;
   readonly protect?: boolean | undefined;
   readonly retainOnDelete?: boolean | undefined;
   readonly additionalSecretOutputs?: readonly string[] | undefined;

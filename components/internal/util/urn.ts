@@ -15,3 +15,18 @@ export const childUrn = (parent: string, type: string, name: string): string =>
  * Returns the URN of a resource's parent, assuming that the parent has the same name as the child.
  */
 export const parentUrn = (urn: string): string => urn.replace(`$${typeIn(urn)}::`, "::");
+
+/** Returns the URNs that a child has had under the former URNs of its parent, as Pulumi derives them. */
+export function inheritedUrns(own: readonly string[], parents: readonly string[]): string[] {
+  const [parent = "", ...formerParents] = parents;
+  const parentName = nameIn(parent);
+  return formerParents.flatMap((former) =>
+    own.map((urn) => {
+      const name = nameIn(urn);
+      const formerName = name.startsWith(parentName)
+        ? nameIn(former) + name.slice(parentName.length)
+        : name;
+      return childUrn(former, typeIn(urn), formerName);
+    }),
+  );
+}

@@ -46,3 +46,28 @@ export function decideDataNode(evidence: Evidence): Decision {
   const first = nodes?.find(({ name, isUsable }) => isUsable && mayRunOn(name));
   return { node: first?.name, left: holders };
 }
+
+/** What is known about a service's volumes and folders on one node. */
+export interface Sighting {
+  readonly name: string;
+  readonly exists: boolean;
+  readonly hasData: boolean;
+  /** True if the managers remember a task that has mounted a store there. */
+  readonly isUsed: boolean;
+  readonly isRunning: boolean;
+}
+
+/** Returns the nodes with the best claim to have the data. A node with data comes first. */
+export function holdersAmong(sightings: readonly Sighting[]): string[] {
+  const existing = sightings
+    .filter(({ exists }) => exists)
+    .toSorted((one, other) => Number(other.hasData) - Number(one.hasData));
+  const claims = [
+    existing.filter(({ isRunning }) => isRunning),
+    existing.filter(({ isUsed, hasData }) => isUsed && hasData),
+    existing.filter(({ hasData }) => hasData),
+    existing.filter(({ isUsed }) => isUsed),
+    existing,
+  ];
+  return (claims.find((nodes) => nodes.length > 0) ?? []).map(({ name }) => name);
+}

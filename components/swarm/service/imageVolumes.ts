@@ -1,7 +1,12 @@
 import { askHost } from "../../host/access/ask.ts";
-import { guardsData } from "../../host/data/guard.ts";
 import { type Host, isGone } from "../../host/machines/host.ts";
-import { awaitDependencies, perRun, refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import {
+  awaitDependencies,
+  connection,
+  perRun,
+  refusal,
+  valueIfKnown,
+} from "../../internal/pulumi/sdk.ts";
 import { forTerminal } from "../../internal/util/controlCharacters.ts";
 import type { Config } from "../../internal/util/inspected.ts";
 import { reportsAbsence } from "../../internal/util/inspectObjects.ts";
@@ -15,9 +20,9 @@ import type { Service } from "./types.ts";
 
 type Paths = readonly string[] | undefined;
 /** An Error means that a node was silent, and that no other node has the image. */
-type Answer = Paths | Error;
+export type Answer = Paths | Error;
 
-const isFound = (answer: Answer): answer is readonly string[] => Array.isArray(answer);
+export const isFound = (answer: Answer): answer is readonly string[] => Array.isArray(answer);
 
 /**
  * Throws if the service mounts nothing at a VOLUME of its image. `formerImage` stands in for an
@@ -25,7 +30,7 @@ const isFound = (answer: Answer): answer is readonly string[] => Array.isArray(a
  */
 export async function refuseImageVolumes(service: Service, formerImage?: string): Promise<void> {
   const { component, name, args } = service;
-  if (!guardsData() || mayLoseVolumes(args)) return;
+  if (!connection() || mayLoseVolumes(args)) return;
   const mounting = await valueIfKnown({ volume: args.volume, mounts: args.mounts });
   if (!mounting) return;
   const ofImage =
@@ -41,14 +46,15 @@ export async function refuseImageVolumes(service: Service, formerImage?: string)
 
 /**
  * Throws before a service's tasks are replaced, if their image may have a VOLUME of which only a
- * silent node knows. A service that stays the same needs no answer.
+ * silent node knows. `answer` is what the ledger has got, because a node that answers later would
+ * let the update pass unjudged.
  */
-export async function refuseUnseenVolumes(service: Service, formerImage: string): Promise<void> {
-  if (!guardsData() || mayLoseVolumes(service.args)) return;
-  const answer = await answerAbout(service, formerImage);
-  // The node may have been silent when `refuseImageVolumes` last asked.
-  if (isFound(answer)) return refuseImageVolumes(service, formerImage);
-  if (!answer) return;
+export async function refuseUnseenVolumes(
+  service: Service,
+  formerImage: string,
+  answer: Answer,
+): Promise<void> {
+  if (!(answer instanceof Error)) return;
   const problem =
     `cannot tell whether ${formerImage} has a VOLUME, whose data new tasks would lose: ` +
     `${answer.message}\nTry again when the node answers, or accept the loss with \`removeVolumes: true\`.`;
@@ -56,7 +62,7 @@ export async function refuseUnseenVolumes(service: Service, formerImage: string)
 }
 
 /** Returns undefined if no node that answers has the image. */
-export async function volumesOfImage(service: Service, image: string | undefined): Promise<Paths> {
+async function volumesOfImage(service: Service, image: string | undefined): Promise<Paths> {
   const answer = await answerAbout(service, image);
   return isFound(answer) ? answer : undefined;
 }
@@ -64,7 +70,7 @@ export async function volumesOfImage(service: Service, image: string | undefined
 /** By swarm and image, because many services share an image. */
 const answers = perRun(() => new Map<string, Promise<Answer>>());
 
-async function answerAbout(service: Service, image: string | undefined): Promise<Answer> {
+export async function answerAbout(service: Service, image: string | undefined): Promise<Answer> {
   const clusterId = await valueIfKnown(service.args.clusterId);
   if (image === undefined || clusterId === undefined) return undefined;
   // A dependency may start the hosts, or bring the image.

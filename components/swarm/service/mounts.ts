@@ -1,19 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { mayHoldData, normalizeContainerPath } from "../../container/args/mounts.ts";
+import { normalizeContainerPath } from "../../container/args/mounts.ts";
 import type { Mount } from "../../container/args/parts.ts";
-import type { KeptData } from "../../internal/state/records/data.ts";
+import { type Mount as Store, storesAmong } from "../../host/data/stores.ts";
 import type { SwarmServiceArgs } from "./args.ts";
 
 // Says which mounts of a service can hold data.
 
 export type Mounts = readonly pulumi.Unwrap<Mount>[];
-
-/** A named volume, or a folder of a node, that a service's tasks can write to. */
-export interface Store {
-  readonly kind: KeptData["kind"];
-  readonly value: string;
-  readonly target: string;
-}
 
 export function mountsOf({
   volume,
@@ -23,12 +16,9 @@ export function mountsOf({
   return [{ source: volume.name, target: volume.path }, ...mounts];
 }
 
+/** Returns the named volumes and the folders of a node that a service's tasks can write to. */
 export const storesIn = (mounts: Mounts): Store[] =>
-  mounts.flatMap(({ type = "volume", source: value, target, readOnly }): Store[] => {
-    if (readOnly || !value) return [];
-    if (type === "volume") return [{ kind: "volume", value, target }];
-    return type === "bind" && mayHoldData(value) ? [{ kind: "folder", value, target }] : [];
-  });
+  storesAmong(mounts).filter(({ isReadOnly }) => !isReadOnly);
 
 /** Returns the paths of a task's writable anonymous volumes. `ofImage` are the image's volumes. */
 export function anonymousPathsIn(mounts: Mounts, ofImage: readonly string[] = []): string[] {

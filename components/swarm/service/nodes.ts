@@ -16,6 +16,7 @@ export interface Node {
   readonly attributes: Readonly<Record<string, string | undefined>>;
   /** The volumes and folders that a started task of the service has mounted on this node. */
   readonly usedVolumes: readonly string[];
+  readonly hasRunningTask: boolean;
 }
 
 type Labels = Readonly<Record<string, string>> | null | undefined;
@@ -33,7 +34,10 @@ interface InspectedNode {
 
 interface InspectedTask {
   readonly NodeID?: string;
-  readonly Status: { readonly ContainerStatus?: { readonly ContainerID?: string } };
+  readonly Status: {
+    readonly State?: string;
+    readonly ContainerStatus?: { readonly ContainerID?: string };
+  };
   readonly Spec: { readonly ContainerSpec?: { readonly Mounts?: readonly { Source?: string }[] } };
 }
 
@@ -57,6 +61,7 @@ export function parseNodes(printed: string, declared: readonly SwarmPlace[]): No
       isUsable: node.Status.State === "ready" && availability === "active",
       attributes: attributesOf(node, planned),
       usedVolumes: mounts.flatMap(({ Source }) => Source ?? []),
+      hasRunningTask: ownTasks.some(({ Status }) => Status.State === "running"),
     };
   });
   return nodes.toSorted((one, other) => (one.name < other.name ? -1 : 1));

@@ -1,11 +1,12 @@
 import * as z from "zod";
+import { DISCARD_SETTING } from "../../../components/host/index.ts";
 import { errorTail, nameOf, run } from "../../../components/internal/index.ts";
 import { parseJsonOrUndefined } from "../../hosts/readJson.ts";
 import { recordedResources } from "./stackExport.ts";
 
 /**
- * The kinds of resource that hold data. Each entry has a URN pattern, and a function that describes
- * the data to the user.
+ * What an update may delete although the program refuses no such update. Each entry has a URN
+ * pattern, and a function that describes the data to the user.
  */
 const HOLDERS: readonly (readonly [urn: RegExp, label: (name: string) => string])[] = [
   [
@@ -13,17 +14,14 @@ const HOLDERS: readonly (readonly [urn: RegExp, label: (name: string) => string]
     (name) => `everything on the practice node ${name}`,
   ],
   [/:PracticeVm\$.*:Command::docker-node\d+$/, (name) => `everything on the practice node ${name}`],
-  // Exclude the volumes of a Compose project, because Pulumi never deletes those volumes.
-  [/(?<!:ComposeProject\$)docker:index\/volume:Volume::/, (name) => `the volume ${name}`],
-  [
-    /:EtcdMember\$.*:remote:Command::etcd-[^@]+@[^@]+$/,
-    (name) => `etcd's data on ${name.split("@")[1]}`,
-  ],
   [
     /:SwarmCluster\$.*:Command::swarm-([^@]+)@\1$/,
     (name) => `the swarm's data on ${name.split("@")[1]}`,
   ],
 ];
+
+/** Matches the resources of the labs whose data the program itself guards. */
+const WITH_STORES = /:(Volume|EtcdCluster|ComposeProject)::/;
 
 /** Describes the data that a resource holds. Returns undefined if the resource holds no data. */
 const dataIn = (urn: string): string | undefined =>
@@ -43,27 +41,32 @@ export function deletedBy(steps: readonly z.infer<typeof Step>[]): string[] {
   return [...new Set(deleting.flatMap(({ urn }) => dataIn(urn) ?? []))].sort();
 }
 
-/**
- * Previews an update, and returns a warning that lists the data the update would delete, or reports
- * that the preview failed. Returns undefined if the update deletes no data.
- */
-export async function dataLossWarning(environment: string): Promise<string | undefined> {
+export interface DataLoss {
+  readonly warning: string;
+  /** The value of `discardData` with which the program offers to accept the loss. */
+  readonly acceptance?: string | undefined;
+}
+
+/** Matches the last word of the command that a refusal prints. */
+const OFFER = new RegExp(` ${DISCARD_SETTING} '?(.+?)'?$`, "m");
+
+/** Previews an update. Returns undefined if the update loses no data. */
+export async function previewDataLoss(environment: string): Promise<DataLoss | undefined> {
   const resources = await recordedResources({ stack: environment });
-  if (!resources.some(({ urn }) => dataIn(urn) !== undefined)) return undefined;
+  if (!resources.some(({ urn }) => WITH_STORES.test(urn) || dataIn(urn))) return undefined;
   console.log("Checking that the update deletes no data...");
   try {
-    const printed = await run("pulumi", [
-      "preview",
-      "--json",
-      "--stack",
-      environment,
-      "--non-interactive",
-    ]);
-    const deleted = deletedBy(Preview.parse(JSON.parse(printed)).steps);
-    return deleted.length === 0 ? undefined : ["This update deletes:", ...deleted].join("\n  ");
+    const words = ["preview", "--json", "--stack", environment, "--non-interactive"];
+    const deleted = deletedBy(Preview.parse(JSON.parse(await run("pulumi", words))).steps);
+    if (deleted.length === 0) return undefined;
+    return { warning: ["This update deletes:", ...deleted].join("\n  ") };
   } catch (error) {
     const reason = reasonOf(error);
-    return `The preview failed, so it is unknown whether this update deletes data:\n${reason}`;
+    const [, acceptance] = OFFER.exec(reason) ?? [];
+    if (acceptance !== undefined) return { warning: reason, acceptance };
+    return {
+      warning: `The preview failed, so it is unknown whether this update deletes data:\n${reason}`,
+    };
   }
 }
 

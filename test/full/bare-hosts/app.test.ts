@@ -221,11 +221,11 @@ describe("the app lab on two bare hosts, run by two users who have no local Dock
     );
   });
 
-  it("refuses to move the database to another host, and names its volume and both hosts", async () => {
+  it("refuses to move the database to another host, and names its volume and its host", async () => {
     second.settle(name, settings({ placement: {} }));
     const { code, printed } = await second.tries(`npx pulumi up -s ${name} --yes --skip-preview`);
     assert.notEqual(code, 0);
-    naming("services.db", "node2", "node1", "shop_hits")({ message: printed });
+    naming("on node2", "shop_hits", "shop-db-1")({ message: printed });
   });
 
   it("turns the front network into an overlay when the web service moves to the other host", async () => {

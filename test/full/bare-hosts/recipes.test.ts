@@ -48,7 +48,7 @@ describe("the recipes of the guide to operating an application", function () {
   // POSTGRES_IMAGE names the tests' own image, so the version of PostgreSQL stays the same.
   it("move the rows to a new volume for a major version, and keep the old volume", async () => {
     await runs(`ssh node1 docker stop shop-production-proxy-1\n${daily("pg_dump")}`);
-    await follow(RECIPES.majorVersion);
+    await follow(RECIPES.majorVersion, `pulumi preview | grep -m1 -o "pulumi config set .*" | sh`);
     await hasItsRows();
     const volumes = await hosts().on("h2", "docker volume ls --quiet --filter name=shop- | sort");
     assert.equal(volumes, "shop-production_data\nshop-production_data18");

@@ -64,7 +64,11 @@ describe("an environment of 2.0.0 with that README's settings, and prod on the s
     await clone.pull();
     const printed = await owner.runs("npm ci >/dev/null 2>&1; pulumi preview --json 2>/dev/null");
     const steps: { op: string; urn: string }[] = JSON.parse(printed).steps;
-    const others = steps.filter(({ op }) => op !== "same" && op !== "update");
+    const isNewRecord = ({ op, urn }: (typeof steps)[number]) =>
+      op === "create" && /-(volumes|data)$/.test(urn);
+    const others = steps.filter(
+      (step) => !["same", "update"].includes(step.op) && !isNewRecord(step),
+    );
     assert.deepEqual(
       others.map(({ op, urn }) => `${op} ${urn}`),
       [],

@@ -185,9 +185,10 @@ describe("a Compose project on machines that its own program creates", function 
       return asGuest({ files: [file], placement: { [name]: host } });
     };
     await guest.up(await database("db", "node2"));
+    await on("node2", "docker exec guest-db-1 touch /db/row");
     await assert.rejects(
       guest.up(await database("store", "node1")),
-      naming("services.store", "node2", "node1", "data"),
+      naming("on node2", "files/data", "guest-store-1"),
     );
     // This update drops db from the record, and fails before it removes the container.
     const failing = writeProject({ services: { other: { image: "127.0.0.1:1/absent" } } });
@@ -196,7 +197,7 @@ describe("a Compose project on machines that its own program creates", function 
     );
     await assert.rejects(
       guest.up(await database("store", "node1")),
-      naming("services.store", "node2"),
+      naming("on node2", "files/data"),
     );
     assert.equal(await on("node1", "docker ps -aq"), "");
     await guest.up(await database("db", "node2"));

@@ -44,6 +44,9 @@ describe("a container on one of two hosts", function () {
     new Container("db", { ...database, host: node && two.hosts[node] });
   const lastRelease = async () => (await released("883979ca")) as typeof current;
 
+  const writeOn = (node: NodeName, file: string) =>
+    two.on(node, `docker exec ${containerName} touch /data/${file}`);
+
   async function untouched(work: () => Promise<unknown>): Promise<void> {
     const before = await two.onEach(STARTS);
     await work();
@@ -78,6 +81,7 @@ describe("a container on one of two hosts", function () {
   ] as const) {
     it(`leaves its volume behind for another host's ${what} only once that loss is accepted`, async () => {
       await deploy();
+      await writeOn("a", "first");
       let message = "";
       await untouched(async () => {
         message = await two.refusal(programOn("b"));
@@ -89,19 +93,21 @@ describe("a container on one of two hosts", function () {
       await two.up(programOn("b"));
       assert.deepEqual(await two.onEach("docker ps --format {{.Names}}"), ["", containerName]);
       await two.unchanged(programOn("b"));
+      await writeOn("b", "second");
       naming(two.addressOf("b"), "rows")({ message: await two.refusal(programOn("a")) });
     });
   }
 
-  it("gets a volume of another name only if that volume exists, or the loss is accepted", async () => {
+  it("gets a volume of another name once the loss is accepted, and returns to its data", async () => {
     const withVolume = (name: string) =>
       withOptions("a", { ...database, volume: { name, path: "/data" } });
     await two.up(withVolume("rows"));
+    await writeOn("a", "first");
     let message = "";
     await untouched(async () => {
       message = await two.refusal(withVolume("new"));
     });
-    naming("rows-to-new")({ message });
+    naming("rows")({ message });
     await two.accept(message);
     await two.up(withVolume("new"));
     await two.up(withVolume("rows"));

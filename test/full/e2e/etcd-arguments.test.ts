@@ -8,7 +8,7 @@ import * as dockernet from "../../../components/index.ts";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
-import { eventually, messageOf, naming } from "../../support/assertions.ts";
+import { eventually, naming } from "../../support/assertions.ts";
 import { assertSameData } from "../../support/etcd/sameData.ts";
 import { blocksOfGuide } from "../../support/guides.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
@@ -210,14 +210,5 @@ describe("the compaction, metrics and clients of an etcd cluster below an overla
     await up();
     const enabled = `curl --silent ${TLS} https://127.0.0.1:2379/v2/auth/enable`;
     assert.deepEqual(JSON.parse(await on(1, `${OWN}; ${enabled}`)), { enabled: true });
-  });
-
-  it("refuses a new tokenPrefix, also without a preview, and keeps the keys", async () => {
-    const edit = { tokenPrefix: "other" };
-    const entry = `dockernet:discardData etcd@${(await output("token"))?.value}`;
-    await assert.rejects(preview(edit), naming(entry));
-    naming(entry)({ message: await messageOf(stack.up({ program: program(edit) })) });
-    assert.equal(await asMember("get --print-value-only /shop/key"), "1");
-    await isUnchanged();
   });
 });

@@ -208,9 +208,7 @@ describe("changing the members of a running etcd cluster", function () {
     await withDeployedFlag("--wal-dir=/wal", async () => {
       await assert.rejects(preview({}), /wal-dir.*tokenPrefix/);
       await assert.rejects(preview({ namePrefix: "renamed" }), /wal-dir.*tokenPrefix/);
-      await stack.setConfig("dockernet:discardData", { value: `etcd@${token}` });
       const { changeSummary } = await preview({ tokenPrefix: "second" });
-      await stack.removeConfig("dockernet:discardData");
       assert.ok(changeSummary.replace);
     });
   });

@@ -157,8 +157,6 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
     };
   };
   const failure = (options: Options) => messageOf(stack.up({ program: program(options) }));
-  const acceptLossOf = (clusterToken: string) =>
-    stack.setConfig("dockernet:discardData", { value: `etcd@${clusterToken}` });
   /** Reads, on both nodes, the etcd key that the first test wrote. */
   const kept = () => both("env", "ETCDCTL_API=2", "etcdctl", "get", "/kept");
   const memberProcess = (node: number) => on(node, "pgrep", "-a", "etcd");
@@ -291,7 +289,6 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
   it("replaces the cluster when tokenPrefix changes, but fails the preview if the cluster is protected", async () => {
     const tokenPrefix = "other";
     await up({ until: "network", protect: true });
-    await acceptLossOf(token);
     const preview = stack.preview({
       program: program({ until: "network", tokenPrefix, protect: true }),
     });
@@ -563,7 +560,6 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
         await on(1, "ls", "/var/lib/dockernet-etcd-docker-node1"),
         /^data\.before-lost-[0-9a-f]{10}$/m,
       );
-      await acceptLossOf(before.values.token);
       const { values } = await up({ ...settings, tokenPrefix: "another" });
       assert.notEqual(values.token, before.values.token);
       assert.deepEqual(

@@ -63,6 +63,7 @@ describe("a swarm service on two nodes", function () {
     const args = { volume: ROWS, replicas: 1 };
     await two.up(ofLastRelease({ ...args, constraints: ["node.role==worker"] }));
     await inTask("b", "echo kept >/data/file");
+    await two.on("a", "docker volume create rows");
     const nodeIds = await two.on("a", "docker node ls --quiet");
     await two.up(withService({ ...args, environment: { VERSION: "2" } }));
     assert.equal(await inTask("b", "cat /data/file"), "kept");
@@ -91,7 +92,7 @@ describe("a swarm service on two nodes", function () {
     await inTask("b", "echo kept >/data/file");
     const before = await tasks();
     naming(
-      "a, b",
+      "b, a",
       "dataNode",
       "volumePerNode",
     )({
@@ -109,6 +110,7 @@ describe("a swarm service on two nodes", function () {
     await two.up(withService({ volume: ROWS }));
     assert.deepEqual(await taskCounts(), [1, 0]);
     await two.unchanged(withService({ volume: ROWS }));
+    await inTask("a", "touch /data/file");
 
     const onWorker = withService({ volume: ROWS, constraints: ["node.role==worker"] });
     naming("rows")({ message: await two.refusal(onWorker) });
@@ -129,7 +131,11 @@ describe("a swarm service on two nodes", function () {
     const edited = { ...args, environment: { VERSION: "2" } };
     naming("/data", "removeVolumes")({ message: await two.refusal(withService(edited)) });
     const named = withService({ ...args, volume: ROWS });
-    naming("anonymous-to-rows")({ message: await two.refusal(named) });
+    naming("db:/data")({ message: await two.refusal(named) });
+    await two.onEach(
+      `docker export $(docker create ${IMAGES[0]}) | docker import - plain; docker container prune -f`,
+    );
+    naming("db:/data")({ message: await two.refusal(withService({ ...args, image: "plain" })) });
     await two.up(withService({ ...args, removeVolumes: true }));
     assert.deepEqual(await tasks(), before);
 
@@ -176,16 +182,18 @@ describe("a swarm service on two nodes", function () {
     await two.up(withService(args));
     assert.deepEqual(await tasks(), before);
     await two.unchanged(withService(args));
+    await inTask("b", "touch /data/file");
     const moved = withService({ ...args, constraints: ["node.role==manager"] });
     naming("/srv/rows", "discardData")({ message: await two.refusal(moved) });
   });
 
-  it("gets a volume of another name only if that volume exists, or the loss is accepted", async () => {
+  it("gets a volume of another name only once the loss is accepted", async () => {
     const withVolume = (name: string) => withService({ volume: { ...ROWS, name } });
     await two.up(withVolume("rows"));
+    await inTask("a", "touch /data/file");
     await two.on("b", "docker volume create new");
     const refusal = await two.refusal(withVolume("new"));
-    naming("rows-to-new")({ message: refusal });
+    naming("rows")({ message: refusal });
     await two.accept(refusal);
     await two.up(withVolume("new"));
     await two.unchanged(withVolume("new"));
@@ -232,7 +240,7 @@ describe("a swarm service on two nodes", function () {
     await two.up(withVolume(pulumi.getStack));
     await inTask("a", "echo kept >/data/file");
     await two.renameStack("live");
-    naming("dev-rows", "live-rows")({ message: await two.refusal(withVolume(pulumi.getStack)) });
+    naming("dev-rows")({ message: await two.refusal(withVolume(pulumi.getStack)) });
     await two.up(withVolume(() => "dev"));
     assert.equal(await inTask("a", "cat /data/file"), "kept");
     await two.unchanged(withVolume(() => "dev"));

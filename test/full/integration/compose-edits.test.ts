@@ -25,6 +25,7 @@ import { itReleasesInTurn } from "../../support/compose/releases.ts";
 import { released } from "../../support/container/rig.ts";
 import { makeEnvironment } from "../../support/environment/environment.ts";
 import { bringImages } from "../../support/images/bring.ts";
+import { acceptOffer, offerIn } from "../../support/stacks/losses.ts";
 import { uniqueName, workshop } from "../../support/workshop.ts";
 
 const sh = (script: string) => run("sh", ["-euc", script]);
@@ -49,13 +50,17 @@ describe("later deploys of a Compose project on the local engine", function () {
       const { name, folder } = shop;
       const surroundings = { name, folder, subnet: workshop().subnet, common: sleeper };
       const rows = new Map<string, string>();
-      const deploy = async (app: App) => {
+      const deploy = async (app: App): Promise<string | undefined> => {
         shop.write(modelOf(app, surroundings));
         const before = await shop.runs();
         const result = await shop.up().catch((error: Error) => error);
         if (result instanceof Error) {
           assert.equal(await shop.runs(), before, result.message);
-          return (await shop.failure("preview")).message;
+          const { message } = await shop.failure("preview");
+          // The volumes and folders stay on the engine, so the rows below survive an accepted loss.
+          if (offerIn(message) === undefined) return message;
+          await acceptOffer(shop.stack, message);
+          return deploy(app);
         }
         const expected = runningIn(app).flatMap(([service, { scale }]) =>
           Array.from({ length: scale }, (_, index) => `/${name}-${service}-${index + 1} running`),
@@ -139,7 +144,7 @@ describe("later deploys of a Compose project on the local engine", function () {
     await shop.exec("db", "echo row >/data/rows");
     const before = await shop.runs();
     mount("copy");
-    naming(`shop@${name}_data-to-${name}_copy`)(await shop.failure("preview"));
+    naming(`${name}_data`, "discardData")(await shop.failure("preview"));
     await shop.failure();
     assert.equal(await shop.runs(), before);
     await sh(`docker stop ${name}-db-1
@@ -148,8 +153,7 @@ describe("later deploys of a Compose project on the local engine", function () {
     assert.equal(await shop.exec("db", "cat /data/rows"), "row");
 
     mount("empty");
-    const value = `shop@${name}_copy-to-${name}_empty`;
-    await shop.stack.setConfig("dockernet:discardData", { value });
+    await acceptOffer(shop.stack, (await shop.failure()).message);
     await shop.up();
     assert.equal(await shop.exec("db", "ls /data"), "");
   });
@@ -407,9 +411,8 @@ describe("later deploys of a Compose project on the local engine", function () {
       volumes: { html: null },
     });
     // The lender has run meanwhile, and may have written to its anonymous volume.
-    const { message } = await shop.failure();
-    const [, value = ""] = /dockernet:discardData (\S+)/.exec(message) ?? assert.fail(message);
-    await shop.stack.setConfig("dockernet:discardData", { value });
+    await shop.exec("app", "touch /html/early");
+    await acceptOffer(shop.stack, (await shop.failure()).message);
     await shop.up();
     await shop.exec("app", "echo page >/html/index");
     assert.equal(await shop.exec("web", "cat /html/index"), "page");

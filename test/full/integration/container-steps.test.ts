@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import * as docker from "@pulumi/docker";
 import * as pulumi from "@pulumi/pulumi";
 import { defaultPort } from "../../../components/internal/util/identity.ts";
-import { naming } from "../../support/assertions.ts";
+import { messageOf, naming } from "../../support/assertions.ts";
 import { describeRepairs } from "../../support/container/repairs.ts";
 import { IMAGES, makeRig, type Program, type Rig } from "../../support/container/rig.ts";
 import { version } from "../../support/container/steps.ts";
+import { acceptOffer } from "../../support/stacks/losses.ts";
 import { workshop } from "../../support/workshop.ts";
 
 describe("a container whose program or resource options change", function () {
@@ -44,13 +45,13 @@ describe("a container whose program or resource options change", function () {
       assert.equal(await rig.docker("exec", rig.name, "cat", "/data/saved"), "saved\nsaved");
     });
 
-    it("while a tmpfs mount hides the volume, which the preview warns about", async () => {
+    it("while a tmpfs mount hides the volume, once that loss is accepted", async () => {
       const covered: Program = { args: { mounts: [{ type: "tmpfs", target: "/data/" }] } };
-      naming(
-        "warning",
-        await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}"),
-      )(await rig.preview(covered));
+      const message = await messageOf(rig.preview(covered));
+      naming(await rig.inspect("{{range .Mounts}}{{.Name}}{{end}}"))({ message });
+      await acceptOffer(rig.stack, message);
       await rig.up(covered);
+      await rig.stack.removeConfig("dockernet:discardData");
       await rig.up({});
     });
 

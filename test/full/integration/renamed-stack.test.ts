@@ -4,9 +4,10 @@ import * as pulumi from "@pulumi/pulumi";
 import { Stack } from "@pulumi/pulumi/automation/index.js";
 import { BridgeNetwork, Container, HitCounter, ServiceImage } from "../../../components/index.ts";
 import { run } from "../../../components/internal/util/run.ts";
-import { naming } from "../../support/assertions.ts";
+import { messageOf, naming } from "../../support/assertions.ts";
 import { sourceHere } from "../../support/package/examples.ts";
 import { plainStack } from "../../support/stacks/inlineStack.ts";
+import { acceptOffer } from "../../support/stacks/losses.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import { objectsNamedLike, scratchFolder, uniqueName } from "../../support/workshop.ts";
 
@@ -34,6 +35,8 @@ describe("a renamed stack whose program names a volume after the stack", functio
     stack = await Stack.select("new", stack.workspace);
   }
 
+  const acceptLoss = async () => acceptOffer(stack, await messageOf(stack.preview()));
+
   it("refuses a Container's new volume, even once the container is gone, until one up has kept the name", async () => {
     const source = await sourceHere("box");
     stack.workspace.program = async () => {
@@ -46,7 +49,7 @@ describe("a renamed stack whose program names a volume after the stack", functio
     await stack.up();
     await run("docker", ["exec", name, "touch", "/data/row"]);
     await rename();
-    const refused = naming("shop/old", "shop/new", `${name}-new`, `${name}-old`);
+    const refused = naming(`${name}-old`, "discardData");
     await assert.rejects(stack.preview(), refused);
     await run("docker", ["rm", "--force", name]);
     await stack.refresh();
@@ -57,15 +60,13 @@ describe("a renamed stack whose program names a volume after the stack", functio
     assert.equal(await run("docker", ["exec", name, "ls", "/data"]), "row");
     await unchanged({ stack });
     await stack.removeConfig("volume");
-    const loss = `it@${name}-old-to-${name}-new`;
-    await assert.rejects(stack.preview(), naming(loss));
-    await stack.setConfig("dockernet:discardData", { value: loss });
+    await acceptLoss();
     await stack.up();
     assert.equal(await run("docker", ["exec", name, "ls", "/data"]), "");
   });
 
   for (const provider of ["the default", "an explicit"]) {
-    it(`keeps a HitCounter's volume with the printed setting, on ${provider} provider`, async () => {
+    it(`keeps a HitCounter's volume with a setting, on ${provider} provider`, async () => {
       const sources = { redis: await sourceHere("redis"), web: await sourceHere("web") };
       stack.workspace.program = async () => {
         const opts = provider === "the default" ? {} : { provider: new docker.Provider("own") };
@@ -81,7 +82,7 @@ describe("a renamed stack whose program names a volume after the stack", functio
       await stack.up();
       await redisOf("old", "set", "row", "6");
       await rename();
-      const refused = naming(`hitsNamesVolume ${name}-old`);
+      const refused = naming(`${name}-old`, "discardData");
       await assert.rejects(stack.preview(), refused);
       await assert.rejects(stack.up(), refused);
       assert.equal(await volumes(), `${name}-old`);
@@ -92,11 +93,9 @@ describe("a renamed stack whose program names a volume after the stack", functio
       await unchanged({ stack });
 
       await stack.removeConfig("hitsNamesVolume");
-      const loss = `hits-redis@${name}-old-to-${name}-new`;
-      await assert.rejects(stack.preview(), naming(loss));
-      await assert.rejects(stack.up(), naming(loss));
+      await assert.rejects(stack.up(), refused);
       assert.equal(await redisOf("new", "get", "row"), "6");
-      await stack.setConfig("dockernet:discardData", { value: loss });
+      await acceptLoss();
       await stack.preview();
       await stack.up();
       assert.equal(await volumes(), `${name}-new`);

@@ -84,7 +84,12 @@ describe("a Python program that uses the npm package's provider with the last re
       PORT: String(port),
       ADDRESSES: [11, 12].map((host) => hostAddress(subnet, host)).join(" "),
       KEY: join(scratch, "id_ed25519"),
-      IMAGES: JSON.stringify({ nginx: await sourceHere("nginx"), node: await sourceHere("node") }),
+      IMAGES: JSON.stringify({
+        nginx: await sourceHere("nginx"),
+        node: await sourceHere("node"),
+        redis: await sourceHere("redis"),
+        web: await sourceHere("web"),
+      }),
     };
     stack = testStack(
       await LocalWorkspace.createStack({ stackName: name, workDir: folder }, { envVars }),
@@ -153,6 +158,15 @@ describe("a Python program that uses the npm package's provider with the last re
     await unchanged({ stack });
     await stack.up();
     assert.deepEqual(await made(), before);
+  });
+
+  it("refuses to replace the counter's volume, and keeps the count", async () => {
+    const redis = (...words: string[]) =>
+      run("docker", ["exec", `${name}-redis`, "redis-cli", ...words]);
+    await redis("set", "hits", "7");
+    await assert.rejects(stack.up({ replace: ["**::hits-hits"] }), /discardData/);
+    await stack.up();
+    assert.equal(await redis("get", "hits"), "7");
   });
 
   it("passes a secret label to the engine, and stores the label and the private key only encrypted", async () => {

@@ -126,9 +126,6 @@ function followAdvice(deployed: App, message: string): App {
   const serviceNamed = (name = "") => app.services[name] ?? assert.fail(message);
   for (const [, name] of message.matchAll(/services\.(\w+): .*scale: 0/g))
     serviceNamed(name).scale = 0;
-  const MOVE = /services\.(\w+): would move .* without (?:its data|the data of (\w+))/g;
-  for (const [, name, formerName = name] of message.matchAll(MOVE))
-    serviceNamed(formerName).scale = 0;
   for (const [, name, port] of message.matchAll(/services\.(\w+): remove .* (\d+)\/tcp/g)) {
     assert.equal(deployed.services[name ?? ""]?.port, Number(port));
     serviceNamed(name).port = undefined;
@@ -143,9 +140,8 @@ export const runningIn = ({ services }: App) =>
   Object.entries(services).filter(([, { isActive, scale }]) => isActive && scale > 0);
 
 /**
- * True if Pulumi could start a container or network of `after` while one of `before` is in the way,
- * or a service without its data. Written without the plan, so that the plan can be tested against
- * this function.
+ * True if Pulumi could start a container or network of `after` while one of `before` is in the way.
+ * Written without the plan, so that the plan can be tested against this function.
  */
 function isUnsafe(before: App, after: App): boolean {
   const had = Object.fromEntries(runningIn(before));
@@ -155,7 +151,7 @@ function isUnsafe(before: App, after: App): boolean {
       const { port, network, host } = service;
       const data = dataOf(service);
       const hasSameData = data !== undefined && data === dataOf(old);
-      if (host !== old.host) return hasSameData;
+      if (host !== old.host) return false;
       const subnet = after.networks[network];
       const hasSameSubnet = subnet !== undefined && subnet === before.networks[old.network];
       if (old.network !== network && hasSameSubnet) return true;
@@ -192,19 +188,14 @@ export async function playEdits(
       assert.match((await deploy(wanted)) ?? "", /^placement:/);
       continue;
     }
-    // A refused move hides the handovers of the same edit. The advice on handovers is complete.
-    let mayBeRefused = true;
-    for (;;) {
-      const refusal = await deploy(wanted);
-      assert.equal(refusal !== undefined, isUnsafe(deployed, wanted), refusal);
-      if (refusal === undefined) break;
-      assert.ok(mayBeRefused, refusal);
-      mayBeRefused = refusal.includes("would move");
+    const refusal = await deploy(wanted);
+    assert.equal(refusal !== undefined, isUnsafe(deployed, wanted), refusal);
+    if (refusal !== undefined) {
       refusalCount += 1;
       const step = followAdvice(deployed, refusal);
       assert.ok(!isUnsafe(deployed, step), refusal);
       assert.equal(await deploy(step), undefined);
-      deployed = step;
+      assert.equal(await deploy(wanted), undefined);
     }
     deployed = wanted;
   }

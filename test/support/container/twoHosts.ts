@@ -5,6 +5,7 @@ import type { SshHost } from "../../../components/host/HostScript.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { messageOf } from "../assertions.ts";
 import { inlineStack } from "../stacks/inlineStack.ts";
+import { acceptOffer } from "../stacks/losses.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { testStack } from "../stacks/stack.ts";
 import { scratchFolder } from "../workshop.ts";
@@ -54,10 +55,7 @@ export async function makeTwoHosts() {
       return message;
     },
     /** Runs the command with which a refusal offers to accept a loss. */
-    async accept(refusal: string): Promise<void> {
-      const [, value = assert.fail(refusal)] = /dockernet:discardData (\S+)$/m.exec(refusal) ?? [];
-      await stack.setConfig("dockernet:discardData", { value: value.replaceAll("'", "") });
-    },
+    accept: (refusal: string) => acceptOffer(stack, refusal),
     remove: nodes.remove,
   };
 }

@@ -172,7 +172,7 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     second.settle(name, { ...swapped(), counter: { host: "node1" } });
     const { code, printed } = await second.tries(`npx pulumi up -s ${name} --yes --skip-preview`);
     assert.notEqual(code, 0);
-    naming("node2", "node1", "counter.redisHost")({ message: printed });
+    naming("on node2", "redis-hits", "discardData")({ message: printed });
     second.settle(name, swapped());
     await second.runs(previewsNothing);
   });
@@ -181,6 +181,23 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
     second.settle(name, { ...swapped(), counter: { ...settings().counter, port: 8080 } });
     const moved = urlIn(await second.runs(`npm start -- ${name}`), "counter");
     assert.deepEqual([moved, await visit(moved)], [`http://${hosts().sshAddress("h1")}:8080/`, 4]);
+  });
+
+  it("refuses to drop etcd and the counter, until a person says yes to npm start on a terminal", async () => {
+    const volumes = () => hosts().on("h2", "docker volume ls --quiet");
+    second.settle(name, { labs: ["ports"], ports: { host: "node1" }, hosts: settings().hosts });
+    const { code, printed } = await second.tries(`npx pulumi up -s ${name} --yes`);
+    assert.notEqual(code, 0);
+    naming("redis-hits", "etcd cluster", "discardData")({ message: printed });
+    assert.notEqual((await second.tries(`npm start -- ${name} --yes`)).code, 0);
+    assert.match(await volumes(), /redis-hits/);
+
+    // On any other terminal, Pulumi would take the answers for a reply to its query of the colours.
+    await second.runs(
+      `while echo y; do sleep 2; done | TERM=dumb script -qec 'npm start -- ${name}' /dev/null`,
+    );
+    assert.equal(await volumes(), "");
+    assert.doesNotMatch(await second.runs(`npx pulumi config -s ${name}`), /discardData/);
   });
 
   it("restores both hosts to their original state when the second user destroys the environment", async () => {

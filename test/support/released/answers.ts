@@ -5,6 +5,7 @@ import { deployedMembers } from "../../../components/etcd/args/harmfulFlags.ts";
 import { membersWithout } from "../../../components/etcd/certificates/rotation.ts";
 import { unjoinedMembers } from "../../../components/etcd/members/recordedRoster.ts";
 import { readRoster } from "../../../components/etcd/members/rosterRules.ts";
+import { recordedServicesIn } from "../../../components/host/data/recorded.ts";
 import { machineOf, nameOfMachine } from "../../../components/host/machines/recorded.ts";
 import { inPlain } from "../../../components/internal/state/fromExport.ts";
 import {
@@ -66,7 +67,7 @@ export const keepAnswers = (recording: string): void =>
 
 export function answersOf(recording: string): string[] {
   const state = decryptedResources(recording).map(inPlain);
-  const readers = [ofStack, ofMachines, ofSteps, ofEtcd, ofSwarms, ofCompose];
+  const readers = [ofStack, ofMachines, ofSteps, ofEtcd, ofSwarms, ofCompose, ofStores];
   return readers
     .flatMap((read) => read(state))
     .filter(([, answer]) => answer !== undefined)
@@ -221,4 +222,10 @@ function ofCompose(state: State): Answer[] {
       return digestOf({ containers, images, objects, digests });
     }),
   ];
+}
+
+function ofStores(state: State): Answer[] {
+  return recordedServicesIn(state)
+    .filter(({ mounts }) => mounts.length > 0)
+    .map(({ title, component, mounts }) => [`stores of ${title} of ${component}`, mounts]);
 }

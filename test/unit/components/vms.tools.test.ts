@@ -2,13 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { containersOn, withoutLostData } from "../../../components/compose/connect/replacedVms.ts";
 import { historyOf } from "../../../components/compose/plan/history.ts";
-import {
-  containersLosing,
-  dataOn,
-  withoutLostData,
-} from "../../../components/compose/review/lostData.ts";
-import { isLeftBehind } from "../../../components/host/data/holders.ts";
 import { withoutDependencies } from "../../../components/internal/pulumi/gated.ts";
 import { inPlain } from "../../../components/internal/state/fromExport.ts";
 import type { StoredResource } from "../../../components/internal/state/resource.ts";
@@ -134,39 +129,13 @@ describe("the state that 1.3.0 has recorded for that program", () => {
     assert.ok(s2.includes("Container shop-db1-1-s1"));
     assert.ok(harmOfUnrelated(state).includes("Volume hits-hits"));
   });
-
-  const FORMER = { volume: "old", folder: "old" };
-  for (const [what, former, now, lost] of [
-    ["a new VM", FORMER, { volume: "new", folder: "new" }, ["the volume shop_second of db2"]],
-    [
-      "a VM that a preview replaces",
-      FORMER,
-      { volume: "", folder: "" },
-      ["the volume shop_second of db2"],
-    ],
-    ["the same VM", FORMER, FORMER, []],
-    ["a new VM with the same storage", FORMER, { volume: "old", folder: "new" }, []],
-    ["a VM that had not been created", { volume: "", folder: "" }, FORMER, []],
-  ] as const) {
-    it(`loses [${lost}] of the Compose project on ${what}`, () => {
-      const history = historyIn(state);
-      assert.deepEqual(
-        dataOn("s2", former, history)
-          .filter((data) => isLeftBehind(data, now))
-          .map(({ what }) => what),
-        lost,
-      );
-    });
-  }
 });
 
 describe("the state that 1.4.0 has recorded for that program, after an accepted loss on s2", () => {
   it("expects the volume of s2 again only once a new container has been ready", () => {
     const state = decryptedResources(vmsRecording("460204e7"));
     const history = historyIn(state);
-    const former = history.record?.vms?.s2 ?? assert.fail("no VM is recorded");
-    const lost = dataOn("s2", former, history);
-    const lostContainers = containersLosing(lost, history);
+    const lostContainers = containersOn(history, "s2");
     const expectingVolumes = (resources: readonly StoredResource[]) =>
       [...withoutLostData(historyIn(resources), lostContainers).containers]
         .filter(([, { hasBeenReady }]) => hasBeenReady)

@@ -3,7 +3,6 @@ import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import type { StoredResource } from "../../../components/internal/state/resource.ts";
 import { nodeId } from "../../../components/internal/util/nodeId.ts";
-import { deletedBy } from "../../../lab/operate/state/dataLoss.ts";
 import { expectedContainerOf } from "../../../lab/verify/findings/expected.ts";
 import { pathBetween } from "../../../lab/verify/topology/paths.ts";
 import { Check } from "../../../stacks/checks/kinds.ts";
@@ -365,52 +364,8 @@ describe("the app lab, which runs a Compose project", function () {
     );
   });
 
-  it("does not warn about data loss for a Compose volume, which is kept on delete", () => {
-    const urn =
-      "urn:pulumi:vms::dockernet::dockernet:index:Lab$dockernet:index:ComposeProject$docker:index/volume:Volume::app-data";
-    assert.deepEqual(deletedBy([{ op: "delete", urn }]), []);
-  });
-
   describe("on a later pulumi up", () => {
     const ON_ONE = { host: "node1" };
-    const moving = (service: string) => ({ host: "node1", placement: { [service]: "node2" } });
-
-    it("lets a service without volumes move to another host", async () => {
-      fitted(raw(moving("web")), await stateAfter(raw(ON_ONE)));
-    });
-
-    const DATA = { shop_data: "data:/data", "/uploads": "./uploads:/uploads", anonymous: "/cache" };
-    for (const [named, mount] of Object.entries(DATA)) {
-      it(`refuses to move a service that mounts ${mount}`, async () => {
-        const model = shopWith({ db: { image, volumes: [mount] } });
-        const state = await stateAfter(raw(ON_ONE, model));
-        assert.throws(
-          () => fitted(raw(moving("db"), model), state),
-          naming("services.db", "node1", "node2", named),
-        );
-      });
-    }
-
-    it("refuses to move a volume to another host, even if its service is renamed", async () => {
-      const state = await stateAfter(raw({}));
-      const { db, ...others } = SHOP.services;
-      assert.throws(
-        () => fitted(raw(ON_ONE, { ...SHOP, services: { ...others, store: db } }), state),
-        naming("services.store", "shop_data"),
-      );
-    });
-
-    it("lets a service move once its mount is :ro, or after it was scaled to 0", async () => {
-      const mounting = (mount: string) => shopWith({ db: { image, volumes: [mount] } });
-      fitted(
-        raw(moving("db"), mounting("./a:/a:ro")),
-        await stateAfter(raw(ON_ONE, mounting("./a:/a"))),
-      );
-      fitted(
-        raw(moving("db")),
-        await stateAfter(raw(ON_ONE, shopWith({ db: { ...SHOP.services.db, scale: 0 } }))),
-      );
-    });
 
     it("refuses a changed Compose project name unless projectName confirms it", async () => {
       const state = await stateAfter(raw(ON_ONE));

@@ -71,10 +71,10 @@ describe("the list of data that an update would delete", () => {
     deletedBy(state.map(({ urn }) => ({ op, urn }))).map((each) => each.split(" ").at(-1));
 
   for (const { commit } of RELEASES) {
-    it(`names etcd, the nodes and the counter's volume for the state of ${commit}`, () => {
+    it(`names the practice nodes for the state of ${commit}`, () => {
       const nodes = ["docker-node1", "docker-node2"];
       for (const op of ["delete", "replace"]) {
-        assert.deepEqual(names(op, stateOf(commit)), [...nodes, ...nodes, "hit-counter-hits"]);
+        assert.deepEqual(names(op, stateOf(commit)), nodes);
       }
       for (const op of ["same", "update", "create"])
         assert.deepEqual(names(op, stateOf(commit)), []);

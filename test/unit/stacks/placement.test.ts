@@ -17,7 +17,6 @@ import { firstHostProblem, inRecordedOrder } from "../../../stacks/settings/host
 import { type HostRecord, hostRecordOf } from "../../../stacks/settings/hostRecord.ts";
 import { readHostRecord } from "../../../stacks/settings/knownHosts.ts";
 import { RECORD_TYPE } from "../../../stacks/settings/lastOutputs.ts";
-import { redisMoveProblem } from "../../../stacks/settings/redisHome.ts";
 import { unusedSettings } from "../../../stacks/settings/unused.ts";
 import { settingsAfter } from "../../support/advice.ts";
 import { naming } from "../../support/assertions.ts";
@@ -26,7 +25,7 @@ import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
-import { inputsOf, requestOf } from "../mocks.ts";
+import { requestOf } from "../mocks.ts";
 
 describe("placing labs on the user's hosts", () => {
   const keyFile = join(scratchFolder(), "key");
@@ -154,31 +153,6 @@ describe("placing labs on the user's hosts", () => {
       hosts: [host(1, { jump: { address: "10.0.9.1", hostKey } })],
     });
     assert.match(String(behind.notes), /-J root@10.0.9.1:22 root@10.0.8.1 /);
-  });
-
-  it("refuses to move redis to another machine, but lets the web app move", async () => {
-    const refusalsAfter = async (settings: object) => {
-      const type = "docker:index/volume:Volume";
-      const outputs = inputsOf(
-        (await buildWithMocks("vms", raw(settings))).seen,
-        type,
-        "hit-counter-hits",
-      );
-      const volume = { type, urn: `urn:pulumi:vms::dockernet::${type}::hit-counter-hits`, outputs };
-      return (...next: object[]) =>
-        next.map((each) => redisMoveProblem(configOf(each), [volume]) !== undefined);
-    };
-    const local = { labs: ["counter"] };
-    assert.deepEqual((await refusalsAfter(local))(local, ACROSS), [false, true]);
-    const refused = await refusalsAfter(ACROSS);
-    assert.deepEqual(refused(local, { ...ACROSS, hosts: [host(1), host(3, { name: "node2" })] }), [
-      true,
-      true,
-    ]);
-    assert.deepEqual(refused({ ...local, counter: { host: "node2" } }, { labs: ["overlay"] }), [
-      false,
-      false,
-    ]);
   });
 
   for (const settings of [ACROSS, ON_SWARM]) {

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { mock } from "node:test";
 import * as pulumi from "@pulumi/pulumi";
-import { renamedStackProblem } from "../../../components/container/volume/renamedStack.ts";
+import { renamedStackProblem } from "../../../components/host/data/renamedStack.ts";
 import { parseAssignments } from "../../../components/internal/state/variables.ts";
 import { nameIn } from "../../../components/internal/util/urn.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";

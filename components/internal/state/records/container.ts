@@ -1,6 +1,5 @@
 import { added, json, optional, text } from "../fields.ts";
 import { defineRecord } from "../record.ts";
-import { OWNER } from "./script.ts";
 
 /** `source` is the volume's name, and `target` is its path in the container. */
 export interface AnonymousVolume {
@@ -25,11 +24,11 @@ export interface Storage {
   readonly value: string;
 }
 
-/** What the step `CONTAINER-volumes` adds for a container with named volumes or writable folders. */
+/** The named volumes and writable folders that releases up to 2.0.0 have added to that step. */
 export const StorageRecord = defineRecord({
   step: /-volumes$/,
   isEnvironment: true,
-  fields: { owner: OWNER, storage: json<readonly Storage[]>("STORAGE") },
+  fields: { storage: json<readonly Storage[]>("STORAGE") },
 });
 
 /** The step `CONTAINER-ready` of a container that has no label with the digests of its inputs. */

@@ -121,6 +121,7 @@ interface StoredMount {
 }
 
 interface StoredSpec {
+  readonly Name: string;
   readonly TaskTemplate: {
     readonly ContainerSpec: {
       readonly Image: string;
@@ -134,7 +135,7 @@ export const SwarmServiceRecord = defineRecord({
   component: "SwarmService",
   fields: { owner: OWNER, formerOwner: FORMER_OWNER, spec: text("SPEC") },
   convert: (service) => {
-    const { TaskTemplate }: StoredSpec = JSON.parse(service.spec);
+    const { Name: serviceName, TaskTemplate }: StoredSpec = JSON.parse(service.spec);
     const { Image: image, Mounts = [] } = TaskTemplate.ContainerSpec;
     const mounts = Mounts.map(({ Type, Source, Target, ReadOnly }) => ({
       type: Type,
@@ -142,7 +143,7 @@ export const SwarmServiceRecord = defineRecord({
       target: Target,
       readOnly: ReadOnly,
     }));
-    return { ...service, image, mounts };
+    return { ...service, serviceName, image, mounts };
   },
 });
 export type SwarmServiceRecord = ValuesOf<typeof SwarmServiceRecord>;

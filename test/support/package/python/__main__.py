@@ -1,4 +1,4 @@
-"""A published nginx, and an etcd cluster on two practice nodes. What differs between machines is in its environment."""
+"""A published nginx, a hit counter, and an etcd cluster on two practice nodes. What differs between machines is in its environment."""
 
 import json
 import os
@@ -25,6 +25,10 @@ previous = dockernet.Container(
     healthcheck="wget -q -O /dev/null http://127.0.0.1:80/ || curl -fsS -o /dev/null http://127.0.0.1:80/",
     capabilities=["CHOWN", "DAC_OVERRIDE", "NET_BIND_SERVICE", "SETGID", "SETUID"],
 )
+
+redis, web = (dockernet.ServiceImage(each, source=images[each]).image_id for each in ("redis", "web"))
+names = {"redis": f"{name}-redis", "web": f"{name}-web", "volume": f"{name}-hits"}
+dockernet.HitCounter("hits", network=net.network_name, images={"redis": redis, "web": web}, names=names)
 
 key = dockernet.SshKey("key", file=os.environ["KEY"])
 image = dockernet.ServiceImage("node", source=images["node"])

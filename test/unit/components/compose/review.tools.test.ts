@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { Project } from "../../../../components/compose/read/readProject.ts";
-import { lostByRenames } from "../../../../components/compose/review/renamedVolumes.ts";
-import { MACHINE_LABEL } from "../../../../components/internal/util/identity.ts";
 import { causeOf } from "../../../../components/internal/util/userError.ts";
 import { naming } from "../../../support/assertions.ts";
 import {
@@ -17,7 +15,6 @@ import { readFile, writeProject } from "../../../support/compose/projects.ts";
 import {
   ANONYMOUS,
   deployed,
-  historyIn,
   MANAGED,
   OWN_STACK,
   planOf,
@@ -490,50 +487,12 @@ describe("the review of a Compose plan", function () {
   describe("for data on several hosts", () => {
     const placement = { db: "node2", postgres: "node1", web: "node1" };
     const hostFolder = "/srv/shop";
-    const MOVES: Record<string, [from: string, to: string, before?: Setting, after?: Setting]> = {
-      "a folder": ["./data:/data", "./data:/data"],
-      "a folder at another target": ["./data:/data", "./data:/other"],
-      "a part of a folder": ["./data:/data", "./data/17:/other"],
-      "an absolute path": ["/mnt/db:/data", "/mnt/db/:/other"],
-      "a volume at another target": ["data:/data", "data:/other"],
-      "a folder that gets a hostFolder": ["./data:/data", "./data:/other", {}, { hostFolder }],
-      "a folder that loses its hostFolder": ["./data:/data", "./data:/other", { hostFolder }],
-    };
-    for (const [what, [from, to, before, after]] of Object.entries(MOVES)) {
-      it(`refuses to move ${what}, with or without a rename`, () => {
-        const world = {
-          ...deployed(shop({ db: mounting(from) }), { placement, ...before }),
-          ...after,
-        };
-        for (const name of ["db", "postgres"]) {
-          const review = reviewOf(shop({ [name]: mounting(to) }), {
-            ...world,
-            placement: { [name]: "node1" },
-          });
-          assertRefused(review, "moved", name, "node2", "node1");
-        }
-      });
-    }
-
     it("lets a further host have its own absolute path, and a folder of a similar name", () => {
       const db = mounting("/var/log:/log", "./db/data:/data");
       const setting = { placement, hostFolder };
       const project = shop({ db, web: mounting("/var/log:/log", "./data:/data") });
       for (const before of [shop({ db }), project])
         assertAccepted(reviewOf(project, { ...setting, ...deployed(before, setting) }));
-    });
-
-    it("refuses to move a nocopy volume whose service a failed update has dropped from the record", () => {
-      const labels = [
-        { label: "com.docker.compose.service", value: "db" },
-        { label: MACHINE_LABEL, value: "node2" },
-      ];
-      const outputs = { labels, mounts: [{ type: "volume", source: "shop_data" }] };
-      const survivor = deployed(shop({ db: {} }), { placement })
-        .state.filter(({ urn }) => urn.endsWith("-db-1-node2"))
-        .map((resource) => ({ ...resource, outputs }));
-      const state = [...deployed(shop({ web: {} }), { placement }).state, ...survivor];
-      assertRefused(reviewOf(shop({ postgres: DATA }), { state, placement }), "moved", "shop_data");
     });
 
     it("refuses a socket of the project's folder on two hosts, but not each host's own socket", () => {
@@ -603,41 +562,6 @@ describe("the review of a Compose plan", function () {
       assert.ok(refusalCount > 150, `${refusalCount}`);
     });
   }
-});
-
-describe("the volumes that a service loses to a volume of another name", function () {
-  this.timeout(60_000);
-  const volumes = { data: null, new: null };
-  const withMount = (mount: string) => shop({ db: mounting(mount) }, { volumes });
-  function serialsLost(project: Project, world: Setting): string[] {
-    const plan = planOf(project, world);
-    const context = { plan, history: historyIn(world), facts: world.facts };
-    const lost = plan.sites.flatMap((site) => lostByRenames({ ...context, site }, "shop"));
-    return lost.map(({ serial }) => serial);
-  }
-
-  for (const [before, after, expected] of [
-    ["data:/data", "new:/data/", ["shop_data-to-shop_new"]],
-    ["/data", "new:/data", [`${ANONYMOUS}-to-shop_new`]],
-    ["data:/data", "data:/other", []],
-    ["data:/data", "new:/other", []],
-    ["data:/data:ro", "new:/data:ro", []],
-  ] as const) {
-    it(`are [${expected}] if ${before} becomes ${after}`, () => {
-      assert.deepEqual(serialsLost(withMount(after), deployed(withMount(before))), expected);
-    });
-  }
-
-  it("are the same if the container was removed by hand", () => {
-    const { state, facts } = deployed(withMount("data:/data"));
-    const world = { state, facts: { ...facts, containers: [] } };
-    assert.deepEqual(serialsLost(withMount("new:/data"), world), ["shop_data-to-shop_new"]);
-  });
-
-  it("are none if the new volume exists", () => {
-    const world = deployed(shop({ db: DATA, other: mounting("new:/data") }, { volumes }));
-    assert.deepEqual(serialsLost(withMount("new:/data"), world), []);
-  });
 });
 
 describe("the review of keys that depend on the engine", function () {

@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { formerServicesOf } from "../../../../components/compose/plan/formerServices.ts";
 import { lostData } from "../../../../components/container/volume/lostData.ts";
+import { recordedServicesIn } from "../../../../components/host/data/recorded.ts";
 import type { Response } from "../../../../components/host/machines/knock.ts";
 import type { Machine } from "../../../../components/host/machines/recorded.ts";
 import { expectedTraces, showsTrace } from "../../../../components/host/machines/traces.ts";
 import { inPlain } from "../../../../components/internal/state/fromExport.ts";
+import { DataRecord } from "../../../../components/internal/state/records/data.ts";
 import { EtcdQuorumRecord } from "../../../../components/internal/state/records/etcd.ts";
 import type { StoredResource } from "../../../../components/internal/state/resource.ts";
 import { nameIn } from "../../../../components/internal/util/urn.ts";
@@ -242,4 +244,21 @@ describe("a lost VM whose successor has the same host key", () => {
 
   it("is not lost if only the address of the same VM has changed", () =>
     assert.rejects(missingMachines("node2", stateWith("new").map(inPlain), ask), LabError));
+});
+
+describe("the record of a swarm service whose data is on a lost host", () => {
+  it("is forgotten with that host, and stays if the other host is lost", async () => {
+    const recorded = decryptedResources(templateRecording("cbf80df7"));
+    const onNode2 = recordedServicesIn(recorded.map(inPlain)).flatMap(({ mounts }) => mounts);
+    const type = "dockernet:index:SwarmService";
+    const service = { urn: `urn:pulumi:production::shop::${type}::store`, type };
+    const record = {
+      urn: `urn:pulumi:production::shop::${type}$command:local:Command::store-data`,
+      type: "command:local:Command",
+      outputs: { environment: DataRecord.format({ mounts: onNode2, node: "node2" }) },
+    };
+    const state = [...recorded, service, record];
+    assert.ok(names(await forgottenIn(state, "node2")).includes("store-data"));
+    assert.ok(!names(await forgottenIn(state, "node1")).includes("store-data"));
+  });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { decideDataNode } from "../../../../../components/swarm/service/dataNode.ts";
+import { decideDataNode, holdersAmong } from "../../../../../components/swarm/service/dataNode.ts";
 import {
   constraintFor,
   meetsConstraints,
@@ -135,5 +135,30 @@ describe("the node of a service with a writable volume", () => {
   ] as const) {
     it(`is left to the user if ${what}`, () =>
       naming(...named)({ message: Reflect.get(decide(evidence), "problem") }));
+  }
+});
+
+describe("the nodes that count as having a service's data", () => {
+  const EMPTY = { exists: true, hasData: false, isUsed: false, isRunning: false };
+  const FULL = { ...EMPTY, hasData: true };
+  const running = { isUsed: true, isRunning: true };
+  for (const [what, a, b, expected] of [
+    ["an empty volume beside the running task", EMPTY, { ...FULL, ...running }, ["b"]],
+    ["old data beside the running task", FULL, { ...EMPTY, ...running }, ["b"]],
+    ["tasks on both nodes", { ...EMPTY, ...running }, { ...FULL, ...running }, ["b", "a"]],
+    ["an empty volume beside data, without a task", EMPTY, FULL, ["b"]],
+    ["data on both nodes, of which one had a task", FULL, { ...FULL, isUsed: true }, ["b"]],
+    ["data on both nodes, without a task", FULL, FULL, ["a", "b"]],
+    ["no volume", { ...EMPTY, exists: false }, { ...EMPTY, exists: false }, []],
+  ] as const) {
+    it(`are [${expected}] for ${what}`, () => {
+      assert.deepEqual(
+        holdersAmong([
+          { name: "a", ...a },
+          { name: "b", ...b },
+        ]),
+        expected,
+      );
+    });
   }
 });

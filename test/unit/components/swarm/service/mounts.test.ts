@@ -15,7 +15,7 @@ describe("the mounts of a swarm service", () => {
 
   it("hold data in writable named volumes and folders, but not in a socket", () => {
     assert.deepEqual(
-      storesIn(mounts).map(({ kind, value }) => `${kind} ${value}`),
+      storesIn(mounts).map(({ kind, name: value }) => `${kind} ${value}`),
       ["volume rows", "folder /srv/uploads"],
     );
   });
