@@ -184,8 +184,9 @@ export function itRunsTheReadme(hosts: () => BareHosts, changes: object = {}): v
   });
 
   it("refuses to drop etcd and the counter, until a person says yes to npm start on a terminal", async () => {
-    const volumes = () => hosts().on("h2", "docker volume ls --quiet");
-    second.settle(name, { labs: ["ports"], ports: { host: "node1" }, hosts: settings().hosts });
+    const volumes = () => hosts().on("h2", "find /var/lib -path '*/volumes/*-redis-hits'");
+    const { counter: _, ...others } = settings();
+    second.settle(name, { ...others, labs: ["ports"] });
     const { code, printed } = await second.tries(`npx pulumi up -s ${name} --yes`);
     assert.notEqual(code, 0);
     naming("redis-hits", "etcd cluster", "discardData")({ message: printed });
