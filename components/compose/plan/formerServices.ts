@@ -40,7 +40,7 @@ function servicesOfContainers({ containers }: History): FormerService[] {
 }
 
 /** Returns the named volumes and writable folders that a service had in the last update. */
-export function formerStoresOf(history: History, service: string): StoreId[] {
+function formerStoresOf(history: History, service: string): StoreId[] {
   const { volumes = [], folders = [] } = history.record?.services[service] ?? {};
   return [
     ...volumes.map((value): StoreId => ({ kind: "volume", value })),

@@ -29,16 +29,12 @@ look_at_volume() {
   if [ -z "$mountpoint" ]; then
     echo "kind data" # A network share is mounted only while a container uses the volume.
   elif [ "$ACCESS" != api ] && [ -r "$mountpoint" ]; then
-    look_at_subpath "$mountpoint${NAME#"$volume"}"
+    look_at_path "$mountpoint${NAME#"$volume"}" "kind empty"
   elif [ "$MEASURES" = yes ]; then
     measure_volume
   else
     echo "kind unseen"
   fi
-}
-
-look_at_subpath() {
-  if [ -e "$1" ]; then look_at_files "$1"; else echo "kind empty"; fi
 }
 
 measure_volume() {
@@ -48,19 +44,31 @@ measure_volume() {
 }
 
 look_at_folder() {
-  local error_message engine_folder
+  local engine_folder
   if [ "$ACCESS" = api ]; then
     echo "kind unseen"
-  elif error_message=$(ls -d "$NAME" 2>&1); then
-    look_at_files "$NAME"
-  elif ! contains "$error_message" "No such file"; then
-    echo "kind unseen"
   elif [ "$ACCESS" = ssh ]; then
-    echo "kind missing"
+    look_at_path "$NAME" "kind missing"
   else
     # A local engine may run in a VM, with paths that only the engine sees.
     engine_folder=$(docker info --format '{{.DockerRootDir}}')
-    if [ -e "$engine_folder" ]; then echo "kind missing"; else echo "kind unseen"; fi
+    if [ -e "$engine_folder" ]; then
+      look_at_path "$NAME" "kind missing"
+    else
+      look_at_path "$NAME" "kind unseen"
+    fi
+  fi
+}
+
+# look_at_path PATH LINE: prints LINE only if the path clearly does not exist.
+look_at_path() {
+  local error_message
+  if error_message=$(ls -d "$1" 2>&1); then
+    look_at_files "$1"
+  elif contains "$error_message" "No such file"; then
+    echo "$2"
+  else
+    echo "kind unseen"
   fi
 }
 

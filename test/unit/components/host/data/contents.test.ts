@@ -63,6 +63,16 @@ describe("a look into a store", () => {
       { NAME: "full/touched", MOUNTPOINT: home },
       "created monday, kind data, entry .hidden",
     ],
+    [
+      "whose subpath is missing",
+      { NAME: "full/absent", MOUNTPOINT: home },
+      "created monday, kind empty",
+    ],
+    [
+      "whose subpath cannot be reached",
+      { NAME: "full/touched/.hidden/below", MOUNTPOINT: home },
+      "created monday, kind unseen",
+    ],
     ["on a network share", { NAME: "rows", MOUNTPOINT: "" }, "created monday, kind data"],
     [
       "with a readable empty folder",
