@@ -4,7 +4,13 @@ import { childOptions, componentOptions } from "../internal/pulumi/childOptions.
 import { construct } from "../internal/pulumi/construct.ts";
 import { gated } from "../internal/pulumi/gated.ts";
 import { waitsForOthers } from "../internal/pulumi/independent.ts";
-import { connection as pulumiConnection, unknown, valueIfKnown } from "../internal/pulumi/sdk.ts";
+import {
+  connection as pulumiConnection,
+  refusal,
+  unknown,
+  valueIfKnown,
+} from "../internal/pulumi/sdk.ts";
+import { stripControlCharacters } from "../internal/util/controlCharacters.ts";
 import { askHost } from "./access/ask.ts";
 import { refuseRejectedLogin } from "./access/firstLogin.ts";
 import { engineLoginOf } from "./access/hostSessions.ts";
@@ -169,11 +175,27 @@ async function unknownIfBare(
   installation: Installation | undefined,
 ): Promise<unknown> {
   if (!installation || !pulumi.runtime.isDryRun()) return undefined;
-  const isInstalled = (await valueIfKnown(installation.version)) !== undefined;
-  if (isInstalled || (await recordedMachineOfEngine(name, engine))) return undefined;
+  if (await recordedMachineOfEngine(name, engine)) return undefined;
+  await refuseOtherEngine(engine, name, host);
+  if ((await valueIfKnown(installation.version)) !== undefined) return undefined;
   // The provider does not use sudo, and the installation adds its user to the group `docker`.
   const answer = await askHost({ ...host, sudo: false }, "docker version");
   return answer instanceof Error ? unknown : undefined;
+}
+
+/** The provider runs `docker` in the host's login, which may select another engine than the installed one. */
+async function refuseOtherEngine(engine: RemoteEngine, name: string, host: SshHost): Promise<void> {
+  const question = "env | grep -E '^DOCKER_(HOST|CONTEXT)=.' || :";
+  const answer = await askHost({ ...host, sudo: false }, question);
+  const ownEngine = /=(default|unix:\/\/(\/var)?\/run\/docker\.sock)$/;
+  const lines = typeof answer === "string" ? answer.split("\n") : [];
+  const [variable] = lines.find((line) => line !== "" && !ownEngine.test(line))?.split("=") ?? [];
+  if (!variable) return;
+  throw refusal(
+    `${name}: the host's login sets ${stripControlCharacters(variable)}, so containers would go to another engine. ` +
+      "Remove the variable from the host's /etc/environment, or from the user's shell profile",
+    engine,
+  );
 }
 
 async function checkLogin(

@@ -69,7 +69,7 @@ export async function fetchLocally(
  * in curl(1)). A failed request is ignored, so that the responses to the other requests are kept.
  */
 const CURL = `exec 3>&1
-  code=$({ { curl --noproxy '*' --globoff --silent "$@"; echo $? >&4; } | head -c ${MOST_BYTES} >&3; } 4>&1)
+  code=$({ { curl -q --noproxy '*' --globoff --silent "$@"; echo $? >&4; } | head -c ${MOST_BYTES} >&3; } 4>&1)
   case $code in 2 | 126 | 127) exit 1 ;; esac`;
 
 export function curlCommand(words: readonly string[], timeoutSec: number): string[] {

@@ -3,7 +3,7 @@ import { engineOf } from "../host/engine/engine.ts";
 import { sshDestinationsOf } from "../host/engine/engineShell.ts";
 import { reportDrift, reportUnknown } from "../internal/pulumi/probing.ts";
 import { connection, refusal } from "../internal/pulumi/sdk.ts";
-import { LOCAL_PREAMBLE } from "../internal/shell/scriptText.ts";
+import { LOCAL_PREAMBLE, WITHOUT_DOCKER_DEFAULTS } from "../internal/shell/scriptText.ts";
 import { hasText } from "../internal/state/scriptRun.ts";
 import { digest } from "../internal/util/digest.ts";
 import { quote } from "../internal/util/quote.ts";
@@ -102,7 +102,12 @@ function scriptOf(asked: AskedOnEngine, { image, expect }: Inputs): string {
   const lines = probes.map(
     (command) => `timeout ${PROBE_LIMIT_SEC} ${command.map(quote).join(" ")} </dev/null 2>&1 || :`,
   );
-  return [`# ${expect} ${digest(asked)}`, LOCAL_PREAMBLE, ...lines, ""].join("\n");
+  return [
+    `# ${expect} ${digest(asked)}`,
+    WITHOUT_DOCKER_DEFAULTS + LOCAL_PREAMBLE,
+    ...lines,
+    "",
+  ].join("\n");
 }
 
 export function judge(component: pulumi.Resource, plan: Plan, printed: string): boolean {

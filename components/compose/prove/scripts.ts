@@ -6,7 +6,11 @@ import { runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { perRun, valueIfKnown } from "../../internal/pulumi/sdk.ts";
 import { stdinShellCommand } from "../../internal/shell/hostShell.ts";
 import { packed } from "../../internal/shell/packed.ts";
-import { assignments, LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
+import {
+  assignments,
+  LOCAL_PREAMBLE,
+  WITHOUT_DOCKER_DEFAULTS,
+} from "../../internal/shell/scriptText.ts";
 import { openSharedLogin } from "../../internal/shell/sharedLogin.ts";
 import { type ProbeRecord, subjectLine, trialLine } from "../../internal/state/records/probe.ts";
 import { digest } from "../../internal/util/digest.ts";
@@ -31,7 +35,7 @@ export async function probeImageOf({ args }: ProjectContext, name: string): Prom
 
 /** Returns the start of a script for an engine, with the variable of borrow.sh. */
 export const preambleFor = ({ shell }: Engine, image: ProbeImage): string[] => [
-  shell.login === undefined ? LOCAL_PREAMBLE : "",
+  shell.login === undefined ? LOCAL_PREAMBLE : WITHOUT_DOCKER_DEFAULTS,
   assignments({
     BORROWED: typeof image === "string" ? "" : image.name,
     SLOWNESS: String(Math.ceil(shell.slowness ?? 1)),

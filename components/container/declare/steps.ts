@@ -4,7 +4,10 @@ import { commandOptions } from "../../internal/pulumi/commandProvider.ts";
 import { secretIf } from "../../internal/pulumi/gated.ts";
 import { IDLE, runCountOf } from "../../internal/pulumi/onDemand.ts";
 import { valueIfKnown, withFinalTransformation } from "../../internal/pulumi/sdk.ts";
-import { readScriptWithoutComments } from "../../internal/shell/scriptText.ts";
+import {
+  readScriptWithoutComments,
+  WITHOUT_DOCKER_DEFAULTS,
+} from "../../internal/shell/scriptText.ts";
 import { lastRunOfChild } from "../../internal/state/fromSdk.ts";
 import type { ScriptRun } from "../../internal/state/scriptRun.ts";
 import type { ContainerContext } from "./context.ts";
@@ -76,7 +79,7 @@ export async function runRepairStep(
     interpreter: secretIf(isSecret, [...interpreter]),
     environment: secretIf(isSecret, environment),
     create: `sh -s ${suffix} ${runCountOf(last) + 1}`,
-    stdin: [FUNCTIONS, ...commands].join("\n"),
+    stdin: [WITHOUT_DOCKER_DEFAULTS + FUNCTIONS, ...commands].join("\n"),
     logging: "stderr" as const,
   };
   const repairStep =

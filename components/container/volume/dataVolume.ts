@@ -17,6 +17,7 @@ import {
   assignments,
   LOCAL_PREAMBLE,
   readScriptWithoutComments,
+  WITHOUT_DOCKER_DEFAULTS,
 } from "../../internal/shell/scriptText.ts";
 import { recordedAs } from "../../internal/state/fromSdk.ts";
 import { OwnerRecord } from "../../internal/state/records/script.ts";
@@ -111,7 +112,7 @@ function checkOnEngineOf(
     interpreter: guarded.apply((known) => [...(known?.interpreter ?? ["true"])]),
     environment: guarded.apply((known) => ({ ...known?.environment })),
     create: "sh -eus",
-    stdin: pulumi.interpolate`${assigned}\n${LOCAL_PREAMBLE}${readScriptWithoutComments(FREE)}check\n`,
+    stdin: pulumi.interpolate`${assigned}\n${WITHOUT_DOCKER_DEFAULTS}${LOCAL_PREAMBLE}${readScriptWithoutComments(FREE)}check\n`,
     logging: "stderr",
   };
 }

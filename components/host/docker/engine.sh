@@ -11,6 +11,7 @@
 # Variables, in addition to the variables of source.sh, subnets.sh and filter.sh:
 #   OWNER         project/stack; the only variable that down needs
 #   FORMER_OWNER  OWNER before its last change, as by a rename of the stack; may be empty
+. ../library/ownEngine.sh
 . ../library/prelude.sh
 . ../library/look.sh
 . ../library/owned.sh

@@ -23,6 +23,7 @@
 #   ATTEMPT    a number that rises after each result `open`, so that the next update tries again
 #   ADMITTED   a line `SUBNET ADDRESS` for each subnet that may send to one of ADDRESSES
 #   RESTORE    the text of restore.sh (unit.sh)
+. ../library/ownEngine.sh
 . ../library/prelude.sh
 . ../library/owned.sh
 . ./rules.sh

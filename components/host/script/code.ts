@@ -1,6 +1,10 @@
 import { connection } from "../../internal/pulumi/sdk.ts";
 import { packed } from "../../internal/shell/packed.ts";
-import { assignments, LOCAL_PREAMBLE } from "../../internal/shell/scriptText.ts";
+import {
+  assignments,
+  LOCAL_PREAMBLE,
+  WITHOUT_DOCKER_DEFAULTS,
+} from "../../internal/shell/scriptText.ts";
 import { withoutEndComments, withoutUnusedFunctions } from "../../internal/shell/trimmed.ts";
 import { PROBE_MARK } from "../../internal/state/scriptRun.ts";
 import { cached } from "../../internal/util/objects.ts";
@@ -20,6 +24,6 @@ export function codeOf({ host, helpers }: HostScriptArgs, script: URL, source: s
   return cached(packedCodes, `${head}${source}`, () => {
     const needed = withoutUnusedFunctions(withoutEndComments(code));
     // The mark tells later runs that the script has the verb `holds`.
-    return `# ${PROBE_MARK}\n${packed(`${head}${needed}`, "host")}`;
+    return `# ${PROBE_MARK}\n${packed(`${head}${WITHOUT_DOCKER_DEFAULTS}${needed}`, "host")}`;
   });
 }

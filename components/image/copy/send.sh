@@ -78,7 +78,7 @@ print_remote_id() { run_on_remote_engine "docker image inspect --format {{.Id}} 
 # run_on_remote_engine COMMAND: runs a docker command on the remote host, with sudo if the host
 # needs sudo. The remote engine is not restarted while the command runs.
 run_on_remote_engine() {
-  run_over_ssh "${SUDO-} sh -c 'PATH=\$PATH:$dockernet_system_path; $ENGINE_IN_USE; $1'"
+  run_over_ssh "${SUDO-} sh -c 'PATH=\$PATH:$dockernet_system_path; unset DOCKER_API_VERSION; $ENGINE_IN_USE; $1'"
 }
 
 # run_over_ssh COMMAND

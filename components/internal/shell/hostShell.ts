@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { quote } from "../util/quote.ts";
 import { type CommandFailure, errorTail, type RunOptions, run, runForBytes } from "../util/run.ts";
 import { noiseBefore, unframed, unframedBytes } from "./frame.ts";
-import { readScript } from "./scriptText.ts";
+import { readScript, WITHOUT_DOCKER_DEFAULTS } from "./scriptText.ts";
 
 // Runs commands and scripts on a host, for both the Pulumi program and the `lab` command. Only the
 // scripts of Pulumi resources take another route: the command provider runs those scripts.
@@ -107,9 +107,10 @@ export class LoginShellError extends Error {}
 export class ScriptError extends Error {}
 
 /** Returns the input for `sh -s` that runs a script between the markers of frame.sh. */
-export function framedScript({ slowness = 1 }: ScriptShell, script: string): string {
+export function framedScript({ slowness = 1, login }: ScriptShell, script: string): string {
   const exportLine = `export LC_ALL=C SLOWNESS=${Math.ceil(slowness)}`;
-  return `${exportLine}\n${PREAMBLE}\ndockernet_body() {\n${script}\n}\ndockernet_run_framed dockernet_body\n`;
+  const cleaning = login === undefined ? "" : WITHOUT_DOCKER_DEFAULTS;
+  return `${exportLine}\n${cleaning}${PREAMBLE}\ndockernet_body() {\n${script}\n}\ndockernet_run_framed dockernet_body\n`;
 }
 
 /**

@@ -66,6 +66,13 @@ export const LOCAL_PREAMBLE: string = readScriptWithoutComments(
   new URL("timeout.sh", import.meta.url),
 );
 
+/**
+ * Shell code for our own scripts that may run on a remote host. The host's /etc/environment may set these
+ * variables for its users, and the Docker provider ignores them too.
+ */
+export const WITHOUT_DOCKER_DEFAULTS =
+  "unset DOCKER_API_VERSION DOCKER_DEFAULT_PLATFORM DOCKER_CONTENT_TRUST\n";
+
 /** Formats variables as sh assignments, sorted by name. */
 export const assignments = (variables: Readonly<Record<string, string>>): string =>
   Object.entries(variables)

@@ -5,6 +5,7 @@
 # Variables:
 #   NETWORK  name of the network
 #   LABEL    label of the containers to disconnect, as key=value
+. ../../host/library/ownEngine.sh
 . ../../host/library/prelude.sh
 . ../../host/library/engineObjects.sh
 

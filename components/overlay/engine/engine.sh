@@ -17,6 +17,7 @@
 #   LISTEN                additional sockets for the engine to listen on; may be empty
 #   OWNER                 project/stack. down also reads OWNER, and removes any owner's
 #                         configuration if OWNER is unset
+. ../../host/library/ownEngine.sh
 . ../../host/library/prelude.sh
 . ../../host/library/look.sh
 . ../../host/library/owned.sh

@@ -69,7 +69,7 @@ is_gossip_port_open() {
   local connection_count
   has_program curl || return 0
   # The port does not speak HTTP, so curl fails even after it has connected.
-  connection_count=$(curl --noproxy '*' -s -o /dev/null -m 1 -w '%{num_connects}' \
+  connection_count=$(curl -q --noproxy '*' -s -o /dev/null -m 1 -w '%{num_connects}' \
     "http://$1:$GOSSIP_PORT" </dev/null) || :
   [ "$connection_count" = 1 ]
 }

@@ -17,6 +17,7 @@
 #   ADDRESSES   the addresses of all live engines; if empty, no host counts as gone or moved
 #   MTU         the MTU that the user configured; if empty, the smallest MTU of the hosts is used
 #   OTHER_MTUS  the MTUs of the other hosts; may be empty
+. ../../host/library/ownEngine.sh
 . ../../host/library/prelude.sh
 . ../../host/library/shown.sh
 . ../../host/library/text.sh

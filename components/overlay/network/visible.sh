@@ -8,6 +8,7 @@
 #   STORE      URL of the engine's cluster store
 #   ADDRESS    the address that this engine advertises; if empty, no endpoints are released
 #   ADDRESSES  the addresses of all live engines; if empty, no host counts as gone or moved
+. ../../host/library/ownEngine.sh
 . ../../host/library/shown.sh
 . ../engine/endpoints.sh
 . ./settled.sh

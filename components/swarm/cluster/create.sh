@@ -53,7 +53,7 @@ check_others_have_no_swarm() {
 has_swarm() {
   local url="https://$1:$MANAGER_PORT/"
   local messages exit_code=0
-  messages=$(curl -sv -k -m 3 --noproxy '*' -o /dev/null "$url" 2>&1) || exit_code=$?
+  messages=$(curl -q -sv -k -m 3 --noproxy '*' -o /dev/null "$url" 2>&1) || exit_code=$?
   case $exit_code in
   7 | 28) ;; # curl could not connect, or has timed out.
   *) return 0 ;;

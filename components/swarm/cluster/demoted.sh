@@ -8,6 +8,7 @@
 #   ROLE     the swarm node's intended role, manager or worker
 #   REPAIRS  how often roles.sh has run to repair drift; a change makes this script run again
 #   WITHIN   how many seconds to wait for the worker certificate
+. ../../host/library/ownEngine.sh
 . ../../host/library/prelude.sh
 . ./await.sh
 . ./info.sh

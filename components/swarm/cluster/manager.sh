@@ -1,6 +1,7 @@
 # shellcheck source-path=components/swarm/cluster
 # Functions with which scripts call the Docker API of a swarm node. They use curl because the docker
 # command starts many times slower, and takes CPU time from tasks that are starting.
+. ../../host/library/ownEngine.sh
 . ./await.sh
 . ./locked.sh
 
@@ -37,7 +38,7 @@ refuse_silent_managers() {
 # get_from_engine PATH: prints the Docker API's one-line response for PATH. Fails if the object does
 # not exist, and also if the engine does not answer.
 get_from_engine() {
-  curl -sS -f -g -m 20 --noproxy '*' --unix-socket /var/run/docker.sock "http://engine/$1" \
+  curl -q -sS -f -g -m 20 --noproxy '*' --unix-socket /var/run/docker.sock "http://engine/$1" \
     2>/dev/null
 }
 
@@ -45,7 +46,7 @@ get_from_engine() {
 # HTTP status as the last line. The data is not passed as an argument, because every user on the
 # host can see a process's arguments.
 post_to_engine() {
-  curl -sS -m "$1" --noproxy '*' --unix-socket /var/run/docker.sock \
+  curl -q -sS -m "$1" --noproxy '*' --unix-socket /var/run/docker.sock \
     -H 'Content-Type: application/json' --data-binary @- \
     -w '\nstatus %{http_code}' "http://engine/$2" 2>&1
 }

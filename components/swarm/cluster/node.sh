@@ -31,6 +31,7 @@
 #   CLUSTER       the id of the swarm to join
 #   TOKEN         the join token
 #   REMOVED       the id of this engine's node, if the managers have removed that node; may be empty
+. ../../host/library/ownEngine.sh
 . ./membership.sh
 . ./create.sh
 . ../../host/library/look.sh

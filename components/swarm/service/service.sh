@@ -13,6 +13,7 @@
 #   WITHIN   how many seconds to wait for all tasks to become ready
 #   STAY     how many seconds the tasks must stay up; empty for a job, whose tasks exit
 #   DELAY    the delay after each task of a rolling update, in seconds; extends WITHIN
+. ../../host/library/ownEngine.sh
 . ../../host/library/prelude.sh
 . ./files.sh
 . ./tasks.sh

@@ -28,19 +28,30 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
 
   const urlOf = (port: number) => `http://${hosts().sshAddress("h1")}:${port}/`;
   const settle = (stack: StackName, settings: object) => settleStack(owner, stack, settings);
+  const setEnvironment = (host: string, line: string) =>
+    hosts().on(host, `echo ${line} >/etc/environment`);
   const isUnchanged = (stack: StackName) =>
     conclusivePreview(() => owner.runs(`pulumi up --yes --stack ${stack} --expect-no-changes`));
 
   before(async () => {
     owner = await makeShopOwner("owner", makeTeam(), hosts(), await tarballOf());
     await createReadmeProject(owner, hosts());
+    // The hosts' engines reject this version of the API.
+    for (const host of HOSTS) await setEnvironment(host, "DOCKER_API_VERSION=1.12");
     bare = await Promise.all(HOSTS.map(hosts().contents));
   });
   after(() => owner?.remove());
 
+  async function refusesOtherEngine(): Promise<void> {
+    await setEnvironment("h1", "DOCKER_HOST=unix:///run/other.sock");
+    await assert.rejects(owner.runs("pulumi preview --stack dev"), naming("DOCKER_HOST"));
+    await setEnvironment("h1", "DOCKER_API_VERSION=1.12");
+  }
+
   for (const stack of ["dev", "prod"] as const) {
     it(`deploys ${stack} with one up, counts visits, and is unchanged at the second up`, async () => {
       await createReadmeStack(owner, hosts(), stack, PORTS[stack]);
+      if (stack === "dev") await refusesOtherEngine();
       await owner.runs(`pulumi up --yes --stack ${stack}`);
 
       const counter = urlOf(PORTS[stack].counterPort);
