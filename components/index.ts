@@ -26,6 +26,7 @@ export type {
 export { Container, type ContainerArgs, type Publish } from "./container/Container.ts";
 export { HitCounter, type HitCounterArgs } from "./container/HitCounter.ts";
 export { LinkedContainer, type LinkedContainerArgs } from "./container/LinkedContainer.ts";
+export type { EtcdClient } from "./etcd/args/clients.ts";
 export type { EtcdArchive, EtcdPackage } from "./etcd/args/settings.ts";
 export {
   type EtcdClientCredentials,

@@ -139,7 +139,8 @@ export class SchemaTypes {
   private property(node: ts.TypeNode, name: string): Property {
     if (ts.isTypeReferenceNode(node)) return this.reference(node, name);
     // The schema has no `readonly` operator, so translate the type that follows the operator.
-    if (ts.isTypeOperatorNode(node)) return this.property(node.type, name);
+    if (ts.isTypeOperatorNode(node) || ts.isParenthesizedTypeNode(node))
+      return this.property(node.type, name);
     // Declare the items of a list as inputs, not as `plain`. For a plain list of plain objects, the
     // generated Go SDK would lack the types of the objects.
     if (ts.isArrayTypeNode(node)) {
@@ -158,7 +159,7 @@ export class SchemaTypes {
     }
     if (
       ts.isUnionTypeNode(node) &&
-      node.types.some((each) => each.getText() === "pulumi.Input<string>")
+      node.types.some((each) => ["string", "pulumi.Input<string>"].includes(each.getText()))
     ) {
       return { oneOf: node.types.map((each) => withoutPlain(this.property(each, name))) };
     }

@@ -9,15 +9,17 @@ import { withAcceptedFlags } from "./args/harmfulFlags.ts";
 import { clientUrl, type MemberIdentity, metricsTarget, peerUrl } from "./args/settings.ts";
 import { type Cluster, validateCluster } from "./args/validate.ts";
 import { issueCertificates } from "./certificates/certificates.ts";
+import { keepRights } from "./clients/keepRights.ts";
+import { planClients } from "./clients/plan.ts";
 import { withFreePorts } from "./members/checkPorts.ts";
 import { startMembers } from "./members/members.ts";
-import { describeQuorum, waitForQuorum } from "./members/quorum.ts";
+import { describeQuorum, requireConfirmedQuorum, waitForQuorum } from "./members/quorum.ts";
 import { recordMembers } from "./members/roster.ts";
 import { createToken } from "./members/token.ts";
 
 export type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs };
 
-/** The credentials of one name in `clients`. Both resolve once every member has a quorum. */
+/** The credentials of one name in `clients`. Both resolve once the client has its rights. */
 export interface EtcdClientCredentials {
   /** The client's certificate, in PEM. */
   readonly certificate: pulumi.Output<string>;
@@ -91,14 +93,21 @@ export class EtcdCluster extends pulumi.ComponentResource {
     watchDeletions();
     for (const { host } of cluster.members) noteVmOfMember(host);
     const token = createToken(cluster);
-    const certificates = issueCertificates(cluster, token);
+    const clientPlan = planClients(cluster);
+    const certificates = issueCertificates(cluster, token, clientPlan);
     const membership = recordMembers(cluster, token);
-    const members = startMembers(cluster, token, certificates, membership);
+    const members = startMembers(cluster, token, certificates, membership, clientPlan);
     const hasHadClients = certificates?.hasHadClients ?? false;
     const quorumStep = waitForQuorum(cluster, token, membership, members, hasHadClients);
+    const rights = keepRights(cluster, clientPlan, token, quorumStep.stdout);
+    const ready = pulumi.all([
+      quorumStep.stdout,
+      rights,
+      requireConfirmedQuorum(cluster, quorumStep),
+    ]);
 
     const afterQuorum = <T>(value: pulumi.Input<T>) =>
-      gatedExceptInPreview(withoutDependencies(value), quorumStep.stdout);
+      gatedExceptInPreview(withoutDependencies(value), ready);
     this.token = token;
     this.quorum = withoutDependencies(describeQuorum(cluster, opts?.parent));
     this.clientUrls = afterQuorum(urlsByMember(cluster, clientUrl));
@@ -111,7 +120,7 @@ export class EtcdCluster extends pulumi.ComponentResource {
       return { certificate: afterQuorum(certificate), privateKey: afterQuorum(key) };
     };
     this.clientCredentials = Object.fromEntries(
-      cluster.clients.map((client) => [client, credentialsOf(client)]),
+      cluster.clients.map((client) => [client.name, credentialsOf(client.name)]),
     );
     this.metricsTargets = afterQuorum(metricsTargetsOf(cluster));
     const { clientUrls, peerUrls, metricsTargets, quorum } = this;

@@ -123,6 +123,11 @@ export class HostScript {
    * @internal
    */
   readonly repairs: Promise<number>;
+  /**
+   * True if the script does not run in this update, and its drift probe has given no result.
+   * @internal
+   */
+  readonly isUnchecked: Promise<boolean>;
 
   constructor(name: string, args: HostScriptArgs, opts?: pulumi.CustomResourceOptions) {
     // A program may have scripts and no component.
@@ -133,6 +138,9 @@ export class HostScript {
     logInEarly(step, options);
     const assessed = assessDrift(step);
     this.repairs = assessed.then(({ repairs }) => (isGone(step.host) ? 0 : repairs));
+    this.isUnchecked = assessed.then(
+      ({ isChanged, answer }) => !isChanged && answer?.kind === "unknown",
+    );
     const checkLogin = async () => checkLoginOfStep(step, await assessed, options);
     const identity = declareIdentityAnchor(step, options);
     const afterAnchor = identity ? pulumi.mergeOptions(options, { dependsOn: identity }) : options;

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Host, SshHost } from "../../host/HostScript.ts";
+import type { EtcdClient } from "./clients.ts";
 import type { EtcdArchive, EtcdPackage } from "./settings.ts";
 
 /** Settings of etcd members that can be changed without replacing the cluster. */
@@ -8,7 +9,8 @@ export interface EtcdSettings {
    * Where to install etcd from. Changing the version upgrades the members of a running cluster one
    * at a time. An upgrade cannot skip a minor version, and a downgrade to an older minor version is
    * refused.
-   * @default - the distribution's package; on a host without apt, the archive of 3.5.37
+   * @default - the distribution's package; on a host without apt, and for a new cluster whose `clients`
+   * have prefixes, the archive of 3.5.37
    */
   readonly source?: EtcdPackage | EtcdArchive;
   /**
@@ -125,15 +127,17 @@ export interface EtcdClusterArgs extends EtcdSettings {
    */
   readonly rotation?: pulumi.Input<string>;
   /**
-   * How long certificates are valid, in days, from 1 to 3650. Changing the value renews all
-   * certificates. In the last 30 days, a preview and `up` warn that `rotation` must change.
-   * @default 365
+   * How long certificates are valid, in days, from 1 to 3650. Another value renews all certificates.
+   * `up` also renews the certificates in the last third of their life, unless it follows a saved
+   * plan. A renewal keeps the CA, and restarts the members one at a time.
+   * @default - 3650 for new certificates; existing certificates stay until they are due
    */
   readonly certificateDays?: pulumi.Input<number>;
   /**
    * How long etcd keeps the old revisions of v3 keys: a whole number of seconds, minutes or hours,
    * such as `30m` or `72h`, or `off` to keep them all. A change restarts the members one at a time.
-   * Refused together with `auto-compaction-…` in `flags`.
+   * Refused together with `auto-compaction-…` in `flags`. A cluster whose default is `off` needs this
+   * argument once its database has half of its quota.
    * @default - `1h`, or `off` for a cluster that is older than this argument. If the
    * cluster has ever been set to keep more, the longest such time; `auto-compaction-…` in `flags`
    * counts as `off`
@@ -147,15 +151,15 @@ export interface EtcdClusterArgs extends EtcdSettings {
    */
   readonly metricsPort?: pulumi.Input<number>;
   /**
-   * Names of the clients that each get a certificate in `clientCredentials`: lowercase letters,
-   * digits and hyphens. The name is the certificate's common name, which etcd takes for the user
-   * once you turn its authentication on; until then a client may use every v3 key. Needs `tls`.
-   * The v2 API ignores the roles of v3, so the first client closes that API to all certificates but
-   * the members' and `clientCertificate`. A change restarts no member. A removed client's
-   * certificate stays valid until it expires, or until `rotation` has changed twice.
+   * The clients that each get a certificate in `clientCredentials`. Needs `tls`. A plain name may
+   * use every v3 key. Once a client has `prefixes`, `up` turns etcd's authentication on, keeps the
+   * clients' users and roles as declared, and revokes a client that you remove. Prefixes need etcd
+   * 3.5.37 or 3.6.18, and clients that use gRPC. A change restarts no member.
+   * Removing a name that nothing revokes is refused. The v2 API ignores the roles of v3, so the first
+   * client closes that API to all certificates but the members' and `clientCertificate`.
    * @default - none
    */
-  readonly clients?: readonly string[];
+  readonly clients?: readonly (string | EtcdClient)[];
 }
 
 export interface EtcdOfHostsArgs

@@ -27,3 +27,19 @@ export const compactionFlags = (compaction: string): Record<string, string> =>
 
 export const compactionFlagIn = (flags: Readonly<Record<string, string>>): string | undefined =>
   Object.keys(flags).find((flag) => flag.startsWith("auto-compaction-"));
+
+/** etcd's quota unless `quota-backend-bytes` sets another. A negative quota is no limit. */
+const DEFAULT_QUOTA_BYTES = 2 ** 31;
+
+/** Returns the question for a cluster that never compacts, once its database has half of its quota. */
+export function unboundedHistoryProblem(
+  databaseBytes: number,
+  flags: Readonly<Record<string, string>>,
+): string | undefined {
+  const quota = Number(flags["quota-backend-bytes"]) || DEFAULT_QUOTA_BYTES;
+  if (quota < 0 || databaseBytes < quota / 2) return undefined;
+  return (
+    `the database has ${Math.floor((100 * databaseBytes) / quota)} % of its quota, and keeps every old revision. At 100 %, etcd refuses writes.\n` +
+    `Fix: set compaction to the time for which old revisions are needed, such as "${COMPACTION_OF_NEW_CLUSTER}", or to "${NO_COMPACTION}" to keep them all`
+  );
+}

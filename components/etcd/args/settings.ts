@@ -153,7 +153,7 @@ function versionProblem(version: string, enableV2: boolean): string | undefined 
   }
   return /^3\.[3456]\.\d+$/.test(version)
     ? undefined
-    : "expected an etcd version from 3.3 to 3.6, such as 3.6.16, " +
+    : "expected an etcd version from 3.3 to 3.6, such as 3.6.18, " +
         `for a cluster without the v2 API, got ${JSON.stringify(version)}`;
 }
 

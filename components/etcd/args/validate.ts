@@ -8,7 +8,7 @@ import { urlVariable } from "../../internal/pulumi/urlVariable.ts";
 import { wholeNumberProblem } from "../../internal/util/numbers.ts";
 import { PORTS } from "../../internal/util/ports.ts";
 import type { EtcdClusterArgs, EtcdClusterMember, EtcdOfHostsArgs } from "./args.ts";
-import { clientsProblem } from "./clients.ts";
+import { clientsProblem, type DeclaredClient, declaredClient } from "./clients.ts";
 import { compactionFlagIn, compactionProblem } from "./compaction.ts";
 import { flagsProblem } from "./flags.ts";
 import {
@@ -24,7 +24,7 @@ export interface Cluster
   extends Required<
     Pick<
       EtcdClusterArgs,
-      "members" | "clients" | "tls" | "continueFrom" | "quorumTimeoutSec" | "supervisor" | "owner"
+      "members" | "tls" | "continueFrom" | "quorumTimeoutSec" | "supervisor" | "owner"
     >
   > {
   readonly component: pulumi.Resource;
@@ -36,8 +36,9 @@ export interface Cluster
   /** `identities` without the hosts that are gone for good, unless all hosts are gone. */
   readonly livingIdentities: pulumi.Output<ConfiguredMember[]>;
   readonly firstLivingMember: EtcdClusterMember;
+  readonly clients: readonly DeclaredClient[];
   readonly tokenPrefix: pulumi.Output<string>;
-  readonly validity: pulumi.Output<{ rotation: string; days: number }>;
+  readonly validity: pulumi.Output<{ rotation: string; days: number | undefined }>;
   readonly flags: pulumi.Output<Record<string, string>>;
   /** The argument as given, because its default depends on the state (members/history.ts). */
   readonly compaction: pulumi.Output<string | undefined>;
@@ -55,7 +56,7 @@ export function validateCluster(
 ): Cluster {
   const members = membersOf(component, args);
   const { source, enableV2 = true, tls = true, continueFrom = "", clients = [] } = args;
-  const { rotation = "", certificateDays: days = 365 } = args;
+  const { rotation = "", certificateDays: days } = args;
   // The archive's URL is the only part of `source` that may be a Pulumi output. Split the URL
   // off, so that the rest can be validated synchronously.
   const release = source?.kind === "archive" ? { ...source, url: undefined } : source;
@@ -100,7 +101,7 @@ export function validateCluster(
     validity: checked(component, { rotation, days }, certificatesProblem),
     flags: gated(flags, valueIfKnown(checked(component, rivals, rivalFlagProblem))),
     compaction,
-    clients,
+    clients: clients.map(declaredClient),
     enableV2,
     tokenPrefix: checked(component, args.tokenPrefix ?? "etcd-cluster", prefixProblem),
     installation: { ...sourceVariables(release, enableV2), ...urlVariable(component, "etcd", url) },
@@ -184,7 +185,7 @@ function certificatesProblem({ rotation, days }: pulumi.Unwrap<Cluster["validity
       `got ${JSON.stringify(rotation)}`
     );
   }
-  return Number.isInteger(days) && days >= 1 && days <= 3650
+  return days === undefined || (Number.isInteger(days) && days >= 1 && days <= 3650)
     ? undefined
     : `expected certificates to be valid for 1 to 3650 days, got ${days}`;
 }

@@ -38,6 +38,13 @@ export function readCertificates(printed: string): EtcdCertificates {
   };
 }
 
+/** Returns the certificates of the members and clients in the output of certificates.sh. */
+export function leavesIn(printed: string): X509Certificate[] {
+  const { client, members, named } = readCertificates(printed);
+  const pairs = [client, ...Object.values(members), ...named.values()];
+  return certificatesIn(pairs.map(({ certificate }) => certificate).join("\n")) ?? [];
+}
+
 /**
  * Returns the serial numbers of the certificates in the output of certificates.sh that are not yet
  * valid by any clock: neither the workstation's (`nowSec`) nor a host's (`nowSec` plus the host's
@@ -52,11 +59,8 @@ export function serialsNotValidYet(
   const known = offsetsSec.filter((offset) => offset !== undefined);
   if (known.length < offsetsSec.length) return [];
   const latestMs = (nowSec + Math.max(0, ...known)) * 1_000;
-  const { ca, client, members, named } = readCertificates(printed);
-  const pairs = [client, ...Object.values(members), ...named.values()];
-  const leaves = pairs.map(({ certificate }) => certificate);
-  const all = certificatesIn([ca, ...leaves].join("\n")) ?? [];
-  return all
+  const authorities = certificatesIn(readCertificates(printed).ca) ?? [];
+  return [...authorities, ...leavesIn(printed)]
     .filter(({ validFrom }) => Date.parse(validFrom) > latestMs)
     .map(({ serialNumber }) => serialNumber);
 }

@@ -3,7 +3,7 @@
 # in its state as a secret.
 #
 # The output has these lines, with every certificate and key in base64:
-#   settings -ROTATION DAYS              the settings that the certificates were issued with
+#   settings -ROTATION DAYS              the settings of the last run
 #   former CERTIFICATE                   the CA from before the last rotation
 #   ca CERTIFICATE KEY                   the CA that signed the current certificates
 #   next CERTIFICATE KEY                 the CA that takes over at the next rotation
@@ -18,11 +18,12 @@
 # Variables:
 #   MEMBERS                one "NAME ADDRESS" line per member
 #   CLIENTS                the names of the clients, separated by spaces; may be empty
-#   HAS_HAD_CLIENTS        only recorded, for later runs and for a restore
+#   HAS_HAD_CLIENTS, ACCESS, DISTRUSTED_CA
+#                          only recorded, for later runs and for a restore
 #   ROTATION               a label; changing the label renews all certificates. May be empty
 #   KEEPS_CA               "yes" if a new ROTATION must not change the CA, because a member does not
 #                          trust the next CA yet (rotation.ts); may be empty
-#   DAYS                   how long certificates are valid
+#   DAYS                   how long new certificates are valid
 #   TOKEN                  the cluster's token
 #   DISCARDED              serial numbers of certificates to replace; may be empty
 #   PULUMI_COMMAND_STDOUT  previous output of up; certificates that still match the settings are
@@ -48,17 +49,15 @@ up() {
 down() { :; }
 
 print_certificates() {
-  local reusable_lines last_ca last_settings
+  local reusable_lines last_ca
   # $dockernet_scratch is this run's private temporary folder. verbs.sh removes the folder even
   # after a failure or a timeout.
   cd "${dockernet_scratch:?}" || exit
   reusable_lines=$(list_reusable_lines) || exit
   read_authorities "$reusable_lines"
-  # If the rotation label or the certificates' lifetime has changed, reissue every certificate, even
-  # if the CA stays the same.
   last_ca=$(print_entry "$reusable_lines" ca)
-  last_settings=$(print_entry "$reusable_lines" settings)
-  if [ -z "$last_ca" ] || [ "$last_settings" != "-${ROTATION?} $DAYS" ]; then reusable_lines=; fi
+  # A new rotation label reissues every certificate, even if the CA stays the same.
+  if [ -z "$last_ca" ] || has_new_rotation "$reusable_lines"; then reusable_lines=; fi
   echo "settings -$ROTATION $DAYS"
   if [ -n "$former_ca" ]; then echo "former $former_ca"; fi
   echo "ca $current_ca"
@@ -77,9 +76,9 @@ list_reusable_lines() {
   done
 }
 
-# is_reusable_line LINE: false for a certificate that is not valid yet (serial numbers in
-# DISCARDED), or that has explicit curve parameters instead of a named curve. Earlier releases used
-# `openssl genpkey`, which writes explicit parameters under LibreSSL.
+# is_reusable_line LINE: false for a certificate that is in DISCARDED, or that has explicit curve
+# parameters instead of a named curve. Earlier releases used `openssl genpkey`, which writes
+# explicit parameters under LibreSSL.
 is_reusable_line() {
   local certificate description serial
   case $1 in
@@ -114,19 +113,18 @@ read_authorities() {
   [ -n "$next_ca" ] || next_ca=$(issue_authority) || exit
   if [ -z "$current_ca" ]; then
     current_ca=$(issue_authority) || exit
-  elif is_rotation_due "$1"; then
+  elif has_new_rotation "$1" && [ -z "${KEEPS_CA-}" ]; then
     former_ca=${current_ca%% *}
     current_ca=$next_ca
     next_ca=$(issue_authority) || exit
   fi
 }
 
-# is_rotation_due LINES
-is_rotation_due() {
+# has_new_rotation LINES
+has_new_rotation() {
   local last_settings
   last_settings=$(print_entry "$1" settings)
-  case $last_settings in "-$ROTATION "*) return 1 ;; esac
-  [ -z "${KEEPS_CA-}" ]
+  case $last_settings in "-${ROTATION?} "*) return 1 ;; esac
 }
 
 # print_client_line REUSABLE_LINES

@@ -15,6 +15,8 @@ export interface HostClock {
    * read.
    */
   readonly offsetSec: number | undefined;
+  /** True if the host was asked, and has not answered. */
+  readonly isSilent?: boolean;
 }
 
 /**
@@ -38,7 +40,7 @@ export function readHostClocks(
           `cannot read the clock of ${hostName}: ${stripControlCharacters(errorTail(error, 1))}`,
           cluster,
         );
-        return { hostName, offsetSec: undefined };
+        return { hostName, offsetSec: undefined, isSilent: true };
       }
     });
   return Promise.all(clocks);

@@ -7,9 +7,8 @@
 #   TOKEN  the cluster's token
 . ../scripts/random.sh
 
-# Twenty years, so that a CA outlives every certificate that it signs, even after waiting a full
-# rotation period as the `next` CA.
-CA_DAYS=7300
+# A renewal keeps the CA, so the CA must outlive many certificates.
+CA_DAYS=36500
 # Certificates are backdated by an hour, because a host's clock may be behind. Keep this value equal
 # to BACKDATED_SEC in etcd/certificates/clocks.ts.
 EARLIER_SEC=3600

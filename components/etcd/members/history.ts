@@ -1,5 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
+import { askHost } from "../../host/access/ask.ts";
+import { isGone } from "../../host/machines/host.ts";
+import { isRefreshOrDestroy } from "../../internal/pulumi/cliCommand.ts";
 import { withoutDependencies } from "../../internal/pulumi/gated.ts";
+import { probesOn } from "../../internal/pulumi/probing.ts";
+import { refusal, valueIfKnown } from "../../internal/pulumi/sdk.ts";
+import { shellScript } from "../../internal/shell/facts.ts";
 import { recordedState } from "../../internal/state/fromSdk.ts";
 import { EtcdMemberRecord } from "../../internal/state/records/etcd.ts";
 import type { StoredResource } from "../../internal/state/resource.ts";
@@ -8,7 +14,9 @@ import {
   compactionFlagIn,
   longerCompaction,
   NO_COMPACTION,
+  unboundedHistoryProblem,
 } from "../args/compaction.ts";
+import { clientUrl } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import { rosterStepOf } from "./recordedRoster.ts";
 
@@ -29,11 +37,36 @@ export function planHistory(
 ): pulumi.Output<History> {
   const history = pulumi
     .all([token, cluster.compaction, cluster.flags])
-    .apply(async ([knownToken, given, flags]) =>
-      nextHistory(recordedDefault(await recordedState(), knownToken), given, flags),
-    );
+    .apply(async ([knownToken, given, flags]) => {
+      const lastDefault = recordedDefault(await recordedState(), knownToken);
+      const isUndecided = given === undefined && !compactionFlagIn(flags);
+      if (isUndecided && lastDefault === NO_COMPACTION)
+        await requireChoiceIfHalfFull(cluster, flags);
+      return nextHistory(lastDefault, given, flags);
+    });
   // A secret flag must not make the roster secret, nor make the roster depend on the flag's source.
   return pulumi.unsecret(withoutDependencies(history));
+}
+
+/** Throws once a cluster that never compacts, without the user's say, has used half of its quota. */
+async function requireChoiceIfHalfFull(
+  { name, component, members, identities }: Cluster,
+  flags: Readonly<Record<string, string>>,
+): Promise<void> {
+  if (!probesOn()) return;
+  const script = new URL("../scripts/health.sh", import.meta.url);
+  const known = (await valueIfKnown(identities)) ?? [];
+  const sizes = members.map(async ({ memberName, host }, index) => {
+    const identity = known[index];
+    if (!identity || isGone(host)) return 0;
+    const variables = { NAME: memberName, URL: clientUrl(identity) };
+    const question = shellScript([{ script, variables, call: 'print_fullest_database "$URL"' }]);
+    // The member's probe reports a member that does not answer.
+    return Number.parseInt(String(await askHost(host, question)), 10) || 0;
+  });
+  const problem = unboundedHistoryProblem(Math.max(...(await Promise.all(sizes))), flags);
+  if (!problem || (await isRefreshOrDestroy())) return;
+  throw refusal(`etcd cluster ${name}: ${problem}`, component);
 }
 
 /** A cluster that has members and no roster is not new, and so keeps its history. */

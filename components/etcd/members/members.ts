@@ -1,10 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { EtcdClusterMember } from "../args/args.ts";
+import { LIMITING_VERSIONS } from "../args/clients.ts";
 import { compactionFlags } from "../args/compaction.ts";
 import { slownessOf, timingFlags } from "../args/flags.ts";
 import { type ConfiguredMember, initialCluster } from "../args/settings.ts";
 import type { Cluster } from "../args/validate.ts";
 import type { Certificates } from "../certificates/certificates.ts";
+import { needsAuthentication } from "../clients/access.ts";
+import type { ClientPlan } from "../clients/plan.ts";
 import { EtcdMember } from "../EtcdMember.ts";
 import { hasHadQuorum } from "./recordedRoster.ts";
 import type { Membership } from "./roster.ts";
@@ -15,10 +18,17 @@ export function startMembers(
   token: pulumi.Output<string>,
   certificates: Certificates | undefined,
   { roster, rosterDigest, chosen, compaction, mayRecover }: Membership,
+  clientPlan: Promise<ClientPlan>,
 ): EtcdMember[] {
   const { name, identities, installation, supervisor, owner, options } = cluster;
   const sharedArgs = {
-    installation,
+    installation: {
+      ...installation,
+      SOURCE: clientPlan.then(({ source }) => source),
+      LEAST_VERSIONS: clientPlan.then(({ access }) =>
+        needsAuthentication(access) ? LIMITING_VERSIONS.join(" ") : "",
+      ),
+    },
     supervisor,
     owner,
     token,

@@ -47,10 +47,12 @@ read_etcdctl_api() {
 }
 
 # print_etcdctl_reason OUTPUT: prints the error message in etcdctl's OUTPUT, without its log lines.
+# etcdctl reports an error of its own start only as the last line of its log.
 print_etcdctl_reason() {
   local reason
   reason=$(echo "$1" | sed -n 's/^Error: *//p' | tail -n 1) || reason=
-  echo "${reason:-no answer}"
+  [ -n "$reason" ] || reason=$(echo "$1" | awk 'NF { last = $0 } END { print last }') || reason=
+  print_printable "${reason:-no answer}"
 }
 
 # print_field OUTPUT NAME: prints the values of a field in the OUTPUT of `etcdctl -w fields`.
@@ -247,6 +249,20 @@ hand_over_leadership() {
   done
   if [ -z "$leader_url" ] || [ -z "$successor_id" ]; then return 0; fi
   run_etcdctl "$leader_url" 5 move-leader "$successor_id" >/dev/null
+}
+
+# print_leader_url URLS: prints URLS if none of these members says that it is the leader.
+print_leader_url() {
+  local urls url status
+  urls=$(list_urls "$1") || return
+  for url in $urls; do
+    status=$(run_etcdctl "$url" 3 endpoint status) || continue
+    if is_leader_status "$status"; then
+      echo "$url"
+      return
+    fi
+  done
+  echo "$1"
 }
 
 # is_leader_status STATUS: succeeds if STATUS, a line of `etcdctl endpoint status`, is the leader's.

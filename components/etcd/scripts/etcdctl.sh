@@ -4,6 +4,12 @@
 #   tls_folder  the folder with the script's certificates (ca.pem, cert.pem and key.pem); empty
 #               for a cluster without TLS
 
+# etcd's programs read each flag from a variable too, and exit if both are set. So the variables of
+# the host's /etc/environment must not reach them.
+for host_variable in $(env | sed -n 's/^\(ETCD[A-Za-z0-9_]*\)=.*/\1/p'); do
+  unset "$host_variable"
+done
+
 # call_etcdctl SEC PROGRAM API URLS ARGUMENT...: runs the etcdctl PROGRAM against URLS for at most
 # SEC seconds, with the API version 2 or 3. The host's proxy must not be used for the cluster's
 # members.
@@ -14,7 +20,7 @@ call_etcdctl() {
   api_variable=$(print_api_variable "$program" "$api")
   tls_flags=$(print_etcdctl_tls_flags "$api")
   # shellcheck disable=SC2086 # one word a flag
-  timeout "$limit_sec" env -u ETCDCTL_API no_proxy='*' NO_PROXY='*' $api_variable \
+  timeout "$limit_sec" env no_proxy='*' NO_PROXY='*' $api_variable \
     "$program" $tls_flags --endpoints "$urls" "$@"
 }
 
@@ -28,7 +34,7 @@ print_api_variable() {
     echo "${known_api_variable-}"
   else
     # etcdctl 3.3 defaults to v2, where the command `version` fails.
-    version=$(env -u ETCDCTL_API "$1" version 2>/dev/null) || :
+    version=$("$1" version 2>/dev/null) || :
     case $version in
     *"version: 3."[4-9]*) ;;
     *) echo ETCDCTL_API=3 ;;
@@ -123,7 +129,7 @@ print_tls_explanation() {
     echo "its certificate is not valid yet; compare the clocks of the hosts"
     ;;
   *"certificate has expired"* | *"expired certificate"*)
-    echo "a certificate has expired; renew the certificates with another rotation"
+    echo "a certificate has expired; an up without a plan renews the certificates"
     ;;
   *"certificate is valid for "*", not "*)
     addresses=$(printf '%s\n' "$1" | sed -n "s/.*certificate is \\($mismatch\\).*/\\1/p")

@@ -7,6 +7,7 @@
 #   group NAME, ...  if the members differ: members with the same data, the largest group first
 #   alarm NAME       an active alarm
 #   warning ID TEXT  a fault that may come soon
+#   silent NAME      a member that does not answer with a quorum; a line `unknown` says so too
 #   unknown TEXT     why the verdict is incomplete
 . ./sides.sh
 
@@ -129,6 +130,8 @@ print_larger_quota() {
 judge_silent_members() {
   local name url
   echo "$PEERS" | while read -r name url _; do
-    contains ",$1," ",$url," || echo "unknown $name does not answer with a quorum"
+    contains ",$1," ",$url," && continue
+    echo "silent $name"
+    echo "unknown $name does not answer with a quorum"
   done
 }

@@ -4,7 +4,7 @@
 #   tls_folder  folder with the client certificates; empty without TLS (etcdctl.sh)
 
 # run_curl SEC ARGUMENT...: runs curl with the etcd client certificate from the folder $tls_folder
-# (if set), no proxy, and a timeout of SEC seconds.
+# (if set), no proxy, no .curlrc, and a timeout of SEC seconds.
 run_curl() {
   local limit_sec="$1"
   shift
@@ -12,7 +12,7 @@ run_curl() {
     set -- --cacert "$tls_folder/ca.pem" --cert "$tls_folder/cert.pem" \
       --key "$tls_folder/key.pem" "$@"
   fi
-  curl --noproxy '*' -sS -m "$limit_sec" "$@"
+  curl -q --noproxy '*' -sS -m "$limit_sec" "$@"
 }
 
 # print_versions URL: prints the member's etcd version and the cluster version, such as

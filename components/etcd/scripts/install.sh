@@ -9,6 +9,7 @@
 #   URL      URL of the archive, with {arch} standing for the architecture
 #   VERSION  version of the archive
 #   V2       yes if the member serves the v2 API, otherwise no
+#   LEAST_VERSIONS  if clients have prefixes: the oldest release of each line that may run
 . ../../host/library/packages.sh
 . ../../host/library/archives.sh
 . ./packagedUnit.sh
@@ -65,6 +66,16 @@ check_etcd_version() {
   no-*) refuse "$2 is etcd ${1:-of an unknown version}; without the v2 API, etcd 3.3 to 3.6 is supported" ;;
   *) refuse "$2 is etcd ${1:-of an unknown version}; Docker's cluster store needs the v2 API of etcd 3.3 to 3.5" ;;
   esac
+  [ -z "${LEAST_VERSIONS-}" ] || check_least_version "$@"
+}
+
+# check_least_version VERSION ORIGIN
+check_least_version() {
+  local least
+  for least in $LEAST_VERSIONS; do
+    if [ "${least%.*}" = "${1%.*}" ] && [ "${1##*.}" -ge "${least##*.}" ]; then return 0; fi
+  done
+  refuse "$2 is etcd $1, in which a client can get around its prefixes; install the archive of ${LEAST_VERSIONS%% *}"
 }
 
 # is_free_for_link PATH: succeeds if there is nothing at PATH, or a symlink into an etcd archive.

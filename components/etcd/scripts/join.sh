@@ -177,13 +177,15 @@ print_initial_cluster() {
   }'
 }
 
-# Retries, because etcd refuses the promotion until the learner has caught up with the leader.
+# Retries, because etcd refuses the promotion until the learner has caught up with the leader. With
+# authentication only the leader can promote, because a follower passes on no user.
 promote_to_voter() {
-  local deadline id output
+  local deadline id leader_url output
   deadline=$(print_deadline "$CATCH_UP_SEC")
   until is_voter; do
     id=$(print_member_id) || id=
-    output=$(run_etcdctl "$cluster_urls" 3 member promote "$id") || :
+    leader_url=$(print_leader_url "$cluster_urls")
+    output=$(run_etcdctl "$leader_url" 3 member promote "$id") || :
     if is_past "$deadline"; then
       echo "etcd member $NAME: it has not caught up with its cluster after $CATCH_UP_SEC s ($(print_etcdctl_reason "$output"))" >&2
       explain_no_quorum >&2

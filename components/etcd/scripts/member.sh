@@ -50,6 +50,7 @@
 . ./checks.sh
 . ./install.sh
 . ./ports.sh
+. ./restoring.sh
 . ./resume.sh
 
 SUBJECT="etcd member ${NAME-}"
@@ -61,8 +62,9 @@ check() {
   check_supervisor
   check_address # This host has ADDRESS.
   check_owner   # No member of another environment has this member's name or ports.
-  check_data    # Existing data is usable, and belongs to this cluster.
-  check_tls     # TLS is not being turned on or off.
+  check_no_restore
+  check_data # Existing data is usable, and belongs to this cluster.
+  check_tls  # TLS is not being turned on or off.
   check_disk_space
   check_listeners     # No other process listens on the member's ports.
   "check_${SOURCE:?}" # check_package or check_archive: the etcd version is supported.
@@ -91,6 +93,7 @@ up() {
 
 holds() {
   as_root
+  holds_no_restore
   holds_data         # The data is there, and etcd's user may use it.
   holds_certificates # The certificates are there. Sets tls_folder.
   cache_database_in_background

@@ -60,6 +60,6 @@ has_leader() {
   case $status in
   *'"Leader" : 0'*) return 1 ;;
   *'"Leader" : '*) return 0 ;;
-  *) refuse "cannot tell whether it has a quorum: no answer at $1" ;;
+  *) refuse "cannot tell whether it has a quorum: $1: $(print_etcdctl_reason "$status")" ;;
   esac
 }

@@ -25,11 +25,12 @@
 . ../../host/library/prelude.sh
 . ./health.sh
 . ./cause.sh
+. ./restoring.sh
 . ./v2Lock.sh
 
 SUBJECT=etcd
 
-check() { :; }
+check() { check_no_restore; }
 
 up() {
   cluster_urls=$(print_client_urls) # The client URLs in PEERS, separated by commas.
@@ -60,6 +61,15 @@ holds() {
 }
 
 down() { :; }
+
+# Prints "confirmed" if the only member in PEERS has a quorum, or else the member with the reason.
+confirm() {
+  local unhealthy_member
+  as_root
+  cluster_urls=$(print_client_urls) || exit
+  is_healthy "$cluster_urls" 3 || unhealthy_member=$(list_unhealthy_members) || exit
+  echo "${unhealthy_member:-confirmed}"
+}
 
 holds_v2_lock() {
   [ "${LOCKS_V2-}" = yes ] || return 0
@@ -155,7 +165,7 @@ print_health_problem() {
   etcdctl=$(print_etcdctl_path) || return
   problem=$(print_tls_problem "$etcdctl" "$1") || problem=
   [ -n "$problem" ] || problem=$(echo "$2" | sed -n "s|^$1 is unhealthy: *||p")
-  echo "${problem:-no answer}"
+  echo "${problem:-$(print_etcdctl_reason "$2")}"
 }
 
 # Succeeds if the missing quorum might be due to hosts that lost their data. Recovering from one

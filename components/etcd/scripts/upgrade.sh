@@ -8,8 +8,8 @@
 . ./membership.sh
 
 # The first patch release of etcd 3.5 that can be safely upgraded to 3.6
-# (https://etcd.io/blog/2025/zombie_members_upgrade/).
-LEAST_OF_3_5=26
+# (https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/).
+LEAST_OF_3_5=32
 # This etcd key (v3 API) is set if the cluster served the v2 API in the past.
 SERVED_V2_KEY=dockernet/served-v2
 
@@ -23,6 +23,7 @@ check_upgrade() {
   has_data || return 0
   read_own_urls
   last_version=$(print_last_version) || exit
+  check_running_package
   last_minor=$(print_minor_version "$last_version")
   wanted_minor=$(print_minor_version "${wanted_version:?}")
   if [ -z "$last_version" ] || [ "$last_minor" = "$wanted_minor" ]; then return 0; fi
@@ -36,6 +37,15 @@ check_upgrade() {
   if [ "$wanted_minor" -ge 6 ]; then check_upgrade_to_3_6; fi
   # shellcheck disable=SC2034 # used by resume.sh
   is_upgrade=yes
+}
+
+# apt restarts no member, so a member may still run an older etcd than its package has.
+check_running_package() {
+  local folder
+  [ -n "${LEAST_VERSIONS-}" ] && [ -n "$last_version" ] || return 0
+  folder=$(print_last_program_folder) || exit
+  [ "$SOURCE-$folder" = package-/usr/bin ] || return 0
+  check_least_version "$last_version" "the running member"
 }
 
 # Prints the etcd version of the running member, or else of the binary that the member was last

@@ -9,6 +9,8 @@ export interface PrivateFolder {
   readonly path: string;
   /** Deletes the private folder. Calling this function more than once is safe. */
   readonly remove: () => void;
+  /** Lets this process exit without a call of `remove`. The folder is then deleted too. */
+  readonly keepUntilExit: () => void;
 }
 
 /**
@@ -42,5 +44,5 @@ export async function privateFolder(
     remove();
     throw error;
   });
-  return { path, remove };
+  return { path, remove, keepUntilExit: () => guard.unref() };
 }

@@ -23,8 +23,8 @@ export interface HostCertificate {
   readonly hostTime?: Date;
 }
 
-const RENEW =
-  "set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then npx pulumi up";
+const UP = "npx pulumi up";
+const RENEW = `set {certificates: {rotation: WORD}} to a new word in dockernet:etcd or dockernet:overlay, then ${UP}`;
 const CORRECT_CLOCKS = `${CLOCK_FIX}; then npx pulumi up replaces certificates that are not valid yet`;
 
 /** Returns the script that prints the certificates of the member `name` and of its engine. */
@@ -69,7 +69,7 @@ export function judgeCertificates(
   const problems = found.flatMap((each) => certificateProblem(each, address, now) ?? []);
   if (problems.length > 0) return problems;
   const pem = found.map(({ certificate }) => certificate).join("\n");
-  const expiry = judgeExpiry(pem, now, RENEW);
+  const expiry = judgeExpiry(pem, now, UP);
   return expiry ? [expiry] : [];
 }
 
@@ -83,7 +83,8 @@ function certificateProblem(
     problem("certificates", `${name} ${reason}`, fix);
   const [leaf] = certificatesIn(certificate) ?? [];
   if (!leaf) return invalid("is damaged");
-  if (leaf.validToDate < now) return invalid(`expired on ${dayOf(leaf.validToDate)}`);
+  if (leaf.validToDate < now)
+    return invalid(`expired on ${dayOf(leaf.validToDate)}`, `${UP} renews the certificates`);
   const issuer = certificatesIn(ca)?.find(
     (each) => leaf.checkIssued(each) && leaf.verify(each.publicKey),
   );

@@ -1,6 +1,7 @@
 import {
   CLOCK_FIX,
   clockOffset,
+  DEFAULT_CERTIFICATE_DAYS,
   describeClockOffset,
   evenSizeWarning,
   rejectsNewCertificates,
@@ -76,7 +77,9 @@ export async function inspectBetweenHosts(
   const { labs, settings } = config;
   const etcd = clusterSettings(config);
   const hasTls = hasEtcdTls(config);
-  const certificateDays = hasTls ? etcd?.certificates.days : undefined;
+  const certificateDays = hasTls
+    ? (etcd?.certificates.days ?? DEFAULT_CERTIFICATE_DAYS)
+    : undefined;
   const known = looked.filter(
     (each): each is Known => each.facts !== undefined && each.host.labs.some(isClusterLab),
   );

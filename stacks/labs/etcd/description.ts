@@ -19,13 +19,20 @@ const archive = z.strictObject({
 
 /** Settings for the etcd cluster's certificates. They apply only if TLS is enabled. */
 const certificates = z.strictObject({
-  rotation: text("a word").default("").describe("Any word; change it to renew the certificates"),
+  rotation: text("a word")
+    .default("")
+    .describe("Any word; change it to replace the CA and the certificates"),
   days: z
     .int(expected("a whole number"))
     .min(1, expected("1 to 3650 days"))
     .max(3650, expected("1 to 3650 days"))
-    .default(365)
-    .describe("Validity of the certificates, in days"),
+    .optional()
+    .describe("Validity of the certificates, in days; without it, new certificates last ten years"),
+});
+
+const limitedClient = z.strictObject({
+  name: text("a name"),
+  prefixes: z.record(z.string(), z.enum(["read", "readwrite"])),
 });
 
 const A_COMPACTION = expected("a time such as 90s, 30m or 72h, or off");
@@ -61,9 +68,12 @@ export const CLUSTER_SETTINGS = {
     "Port at which each member serves `/metrics` and `/health`, without TLS",
   ),
   clients: z
-    .array(text("a name"))
+    .array(z.union([text("a name"), limitedClient], expected("a name, or a name with prefixes")))
     .default([])
-    .describe("Names of the clients that get their own certificate, in the output `etcdClients`"),
+    .describe(
+      "The clients that get their own certificate, in the output `etcdClients`: each a name, or " +
+        "`{name: shop, prefixes: {/shop/: readwrite, /config/: read}}`",
+    ),
 };
 
 /**

@@ -29,11 +29,19 @@ describe("the settings compaction, metricsPort and clients", () => {
       assert.ok(etcdClients && (await pulumi.isSecret(etcdClients)));
     });
 
+    it(`give a client its prefixes, on the archive, in the lab ${lab}`, async () => {
+      const { seen } = await build({ clients: [{ name: "shop", prefixes: { "/": "read" } }] });
+      const scripts = seen.map(({ inputs }) => textOf(inputs.stdin)).join("\n");
+      for (const line of [/^permission shop read Lw== MA==/m, /^SOURCE='archive'$/m])
+        assert.ok(line.test(scripts), String(line));
+    });
+
     it(`are refused by name in the lab ${lab}`, async () => {
       for (const [edit, setting] of [
         [{ compaction: "1" }, "compaction"],
         [{ metricsPort: 2380 }, "metricsPort"],
         [{ clients: ["root"] }, "clients"],
+        [{ clients: [{ name: "shop", prefixes: { "/": "all" } }] }, "clients"],
         [{ tls: false }, "clients"],
       ] as const)
         await assert.rejects(build(edit), naming(`${lab}.${setting}`));

@@ -1,4 +1,4 @@
-import { added, type Field, flag, number, optional, text } from "../fields.ts";
+import { added, type Field, flag, list, number, optional, text } from "../fields.ts";
 import { defineRecord, type ValuesOf } from "../record.ts";
 import type { StoredResource } from "../resource.ts";
 import { scriptRunOf } from "../scriptRun.ts";
@@ -34,8 +34,14 @@ export const EtcdMemberRecord = defineRecord({
     ca: added(text("CA"), ""),
     /** The `disk` of the member's host. Releases up to 1.4.0 have not recorded the disk. */
     disk: optional(text("DISK")),
+    source: optional(text("SOURCE")),
   },
-  convert: (member, step) => ({ ...member, vmSerial: VmRecord.read(step)?.serial }),
+  convert: (member, step) => ({
+    ...member,
+    vmSerial: VmRecord.read(step)?.serial,
+    /** The version of etcd that the last run has started. */
+    version: /: etcd ([\d.]+),/.exec(scriptRunOf(step).output ?? "")?.[1],
+  }),
 });
 export type EtcdMemberRecord = ValuesOf<typeof EtcdMemberRecord>;
 
@@ -89,16 +95,26 @@ export const EtcdCertificatesRecord = defineRecord({
     discarded: optional(text("DISCARDED")),
     keepsCa: optional(text("KEEPS_CA")),
     hasHadClients: optional(flag("HAS_HAD_CLIENTS")),
+    clients: optional(list("CLIENTS", " ")),
+    /** The rights that clients.sh keeps; empty unless a client has had prefixes. */
+    access: optional(text("ACCESS")),
+    /** The serial number of the CA that has signed the certificate of a client that nothing revokes. */
+    distrustedCa: optional(text("DISTRUSTED_CA")),
   },
   convert: ({ discarded = "", keepsCa = "", ...settings }) => ({ ...settings, discarded, keepsCa }),
 });
+export type EtcdCertificatesRecord = ValuesOf<typeof EtcdCertificatesRecord>;
 
-/**
- * True if the cluster has ever had a named client, whose certificate stays valid after its removal.
- * The certificates' step records that, because that step survives the loss of every host.
- */
+/** The certificates' step records what concerns the clients, because it survives the loss of every host. */
+export const certificatesOf = (
+  state: readonly StoredResource[],
+  token: string,
+): EtcdCertificatesRecord | undefined =>
+  EtcdCertificatesRecord.readAll(state).find((run) => run.token === token);
+
+/** True if the cluster has ever had a named client, whose certificate stays valid after its removal. */
 export const hasHadClients = (state: readonly StoredResource[], token: string): boolean =>
-  EtcdCertificatesRecord.readAll(state).some((run) => run.token === token && run.hasHadClients);
+  certificatesOf(state, token)?.hasHadClients === true;
 
 /** The step that lets an engine keep its networks in etcd. */
 export const StoreEngineRecord = defineRecord({

@@ -1,14 +1,16 @@
 import assert from "node:assert/strict";
 import { type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { clocksProblem } from "../../../../components/etcd/certificates/certificates.ts";
 import {
   certificatesIn,
   credentialsProblem,
+  leavesIn,
   readCertificates,
   serialsNotValidYet,
 } from "../../../../components/etcd/certificates/certificateText.ts";
 import { BACKDATED_SEC, nowSec } from "../../../../components/etcd/certificates/clocks.ts";
+import { clocksProblem } from "../../../../components/etcd/certificates/discarded.ts";
+import { issuedDays } from "../../../../components/etcd/certificates/expiry.ts";
 import { membersWithout } from "../../../../components/etcd/certificates/rotation.ts";
 import { withVerbs } from "../../../../components/host/script/verbs.ts";
 import { readFacts } from "../../../../components/internal/shell/facts.ts";
@@ -92,7 +94,6 @@ describe("the certificates of an etcd cluster", () => {
     assert.ok(serialsNotValidYet(two, nowSec() - 2 * BACKDATED_SEC, []).includes(serialNumber));
     for (const [variable, value] of [
       ["ROTATION", "2"],
-      ["DAYS", "30"],
       ["DISCARDED", serialNumber],
     ] as const) {
       const { named } = readCertificates(printed({ CLIENTS, [variable]: value }, two));
@@ -122,10 +123,12 @@ describe("the certificates of an etcd cluster", () => {
     assert.equal(readCertificates(printed({ KEEPS_CA: "yes" }, interrupted)).ca, ca);
   });
 
-  it("are reissued by the same CA when the validity period changes", () => {
-    const longer = readCertificates(printed({ DAYS: "30" }, first));
-    assert.deepEqual(subjects(longer.ca), subjects(made.ca));
-    assert.notEqual(longer.client.certificate, made.client.certificate);
+  it("stay under another default lifetime, and get that lifetime from the same CA once discarded", () => {
+    assert.deepEqual(readCertificates(printed({ DAYS: "3650" }, first)), made);
+    const serials = leavesIn(first).map(({ serialNumber }) => serialNumber);
+    const renewed = printed({ DAYS: "3650", DISCARDED: serials.join(" ") }, first);
+    assert.equal(readCertificates(renewed).ca, made.ca);
+    assert.deepEqual(leavesIn(renewed).map(issuedDays), [3650, 3650, 3650]);
   });
 
   describe("with an openssl that writes explicit curve parameters", () => {
