@@ -28,6 +28,7 @@ standing() {
   index=$(print_status_field "$OWN_MEMBER" RaftIndex 2>/dev/null) || index=
   echo "index ${index:-0}"
   echo "bytes $(print_database_bytes)"
+  [ -z "$tls_folder" ] || echo "certificate $(base64 -w 0 "$tls_folder/cert.pem")"
   quorum_fact=$(print_quorum_fact)
   echo "$quorum_fact"
   [ "$quorum_fact" = "quorum yes" ] || return 0
@@ -61,19 +62,13 @@ end() {
   rm -rf "${WORK-}"
 }
 
-# The copy may share its disk with the member, and a full disk would stop the member. Each of two
-# scratch members also preallocates its log.
 check_room() {
-  local database_mb log_mb=0 needed_mb free_mb
+  local database_mb log_mb=0
   database_mb=$(($(print_database_bytes) / 1000000))
   if serves_v2 || [ "${QUORUM:?}" = no ]; then
     log_mb=$(du -sLB 1000000 "$STATE/data/member/wal" 2>/dev/null | cut -f 1)
   fi
-  needed_mb=$((3 * database_mb + ${log_mb:-0} + 3 * LEAST_FREE_MB))
-  free_mb=$(df --output=avail -B 1000000 "$WORK")
-  free_mb=${free_mb##*[!0-9]}
-  [ "$free_mb" -ge "$needed_mb" ] ||
-    refuse "/var/tmp has $free_mb MB free, and the backup needs $needed_mb MB there; free disk space"
+  check_temporary_room "$((3 * database_mb + ${log_mb:-0}))" 3
 }
 
 # take: copies the data of a member that has a quorum.
@@ -95,8 +90,7 @@ take() {
 take_alone() {
   refuse_if_data unmounted unreadable incomplete
   has_data || refuse "it has no data"
-  copy_log || refuse "its log could not be copied to $WORK"
-  cp --sparse=always "$STATE/data/member/snap/db" "$WORK/raw/member/snap/"
+  copy_files "$WORK/raw"
   cmp -s "$STATE/data/member/snap/db" "$WORK/raw/member/snap/db" || refuse "its data changed during the copy; try again"
   if serves_v2; then
     replay_and_pack
@@ -142,18 +136,9 @@ copy() {
   save "$OWN_MEMBER"
   settle "$OWN_MEMBER" || refuse "it has no quorum"
   copy_code=0
-  copy_log || copy_code=$?
+  copy_log "$WORK/raw" || copy_code=$?
   [ "$before" = "$(raft_files)" ] || return 1
   [ "$copy_code" -eq 0 ] || refuse "its log could not be copied to $WORK. Make room on that disk, or fix the error above"
-}
-
-# Follows symlinks, because a copied link would let the scratch member write to the live log.
-copy_log() {
-  rm -rf "$WORK/raw" || return
-  mkdir -p "$WORK/raw/member/snap" || return
-  cp -RL --sparse=always "$STATE/data/member/wal" "$WORK/raw/member/" || return
-  # find passes the exit code of cp on only with `+`.
-  find -H "$STATE/data/member/snap" -name '*.snap' -exec cp -t "$WORK/raw/member/snap/" {} +
 }
 
 # Turns $WORK/raw into the files of a backup. The database goes into a file of its own, as a
@@ -163,9 +148,7 @@ replay_and_pack() {
   scratch "$WORK/raw" --snapshot-count 1
   for _ in 1 2 3 4 5; do in_isolation settle "$SCRATCH_URL"; done
   stop_isolated_etcd
-  ETCDCTL_API=2 "$(program_folder)/etcdctl" backup --with-v3 --data-dir "$WORK/raw" --backup-dir "$WORK/data" \
-    >"$WORK/log" 2>&1 || refuse "etcdctl backup failed: $(tail -n 2 "$WORK/log")"
-  rm -rf "$WORK/raw"
+  drop_members "$WORK/raw" "$WORK/data"
   mv "$WORK/data/member/snap/db" "$WORK/snapshot"
   append_hash "$WORK/snapshot"
   compress_snapshot
@@ -174,11 +157,11 @@ replay_and_pack() {
   rm -rf "$WORK/data" "$WORK/data.tar"
 }
 
-# append_hash FILE: the printf of the shell may lack \x.
+# append_hash FILE
 append_hash() {
   local sum
   sum=$(sha256sum <"$1")
-  env printf "$(echo "${sum%% *}" | sed 's/../\\x&/g')" >>"$1"
+  print_bytes "${sum%% *}" >>"$1"
 }
 
 compress_snapshot() {

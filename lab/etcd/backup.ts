@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import type { Facts } from "../../components/internal/index.ts";
+import { judgeExpiry } from "../../components/etcd/index.ts";
+import { type Facts, stripControlCharacters } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
 import {
   type EtcdHost,
@@ -12,10 +13,18 @@ import {
 import type { ScriptOutput } from "../hosts/stream.ts";
 import { backupName } from "./backupFolder.ts";
 import { type OperatedCluster, type Progress, withShownBytes } from "./cluster.ts";
+import { doubtOf } from "./doubt.ts";
 import { formatKeyCounts, listedKeys } from "./keys.ts";
 import { DATA, type Manifest, SNAPSHOT } from "./manifest.ts";
+import { readVerdict } from "./repairs.ts";
 import { copyProblem, indexesIn } from "./verifyCopy.ts";
-import { type Draft, type KeptKeys, type Part, writeBackup } from "./writeBackup.ts";
+import {
+  type Draft,
+  type KeptKeys,
+  type Part,
+  refuseExistingFile,
+  writeBackup,
+} from "./writeBackup.ts";
 
 const script = new URL("backup.sh", import.meta.url);
 
@@ -41,6 +50,10 @@ interface Source {
   readonly isLeader: boolean;
   readonly raftIndex: number;
   readonly bytes: number;
+  /** The member's certificate in PEM; empty without TLS. */
+  readonly certificate: string;
+  /** Why the member may not have the cluster's data. */
+  readonly doubt?: string | undefined;
 }
 
 /** Copies a cluster's data into a file. Throws, and writes nothing, unless the copy is verified. */
@@ -50,51 +63,64 @@ export async function saveBackup(
   options: BackupOptions = {},
 ): Promise<SavedBackup> {
   const began = new Date();
-  const file = options.file ?? join(cluster.backupsFolder, backupName(began));
-  const { source, manifest } = await writeBackup(file, async (draft) => {
-    const chosen = await chooseSource(cluster, options.from);
-    const { host, hasQuorum, bytes } = chosen;
+  if (options.file) refuseExistingFile(options.file);
+  const source = await chooseSource(cluster, options.from, progress);
+  const { host, hasQuorum, certificate, doubt } = source;
+  const expiry = judgeExpiry(certificate, began, cluster.commands.up);
+  // cron mails what a job prints on standard error.
+  if (expiry && expiry.level !== "ok") console.error(`warning: ${expiry.what}; ${expiry.fix}`);
+  const file = options.file ?? join(cluster.backupsFolder, backupName(began, doubt !== undefined));
+  const manifest = await writeBackup(file, (draft) => {
     progress.report(
       `copying the data of ${host.name}, and starting a scratch member from the copy`,
     );
-    const call = { script, verb: "backup", variables: { QUORUM: hasQuorum ? "yes" : "no" }, bytes };
-    const receive = (output: ScriptOutput) => receiveCopy(output, cluster, chosen, draft, progress);
-    return { source: chosen, manifest: await etcdStream(host, call, receive) };
+    const variables = { QUORUM: hasQuorum ? "yes" : "no" };
+    const receive = (output: ScriptOutput) => receiveCopy(output, cluster, source, draft, progress);
+    return etcdStream(host, { script, verb: "backup", variables, bytes: source.bytes }, receive);
   });
 
   const counts = formatKeyCounts(manifest.keys);
-  const hadQuorum = source.hasQuorum === true;
-  progress.report(`the scratch member holds ${counts}${hadQuorum ? ", as the cluster does" : ""}`);
-  const doubt = source.hasQuorum === false ? "etcd has no quorum" : "etcd's quorum is unknown";
-  if (!hadQuorum)
-    progress.report(
-      `${doubt}, so this copy may be behind: ` +
-        `it lacks writes that ${manifest.source} has not confirmed`,
-    );
+  const hadQuorum = hasQuorum === true;
+  progress.report(`the scratch member holds ${counts}${doubt ? "" : ", as the cluster does"}`);
   const bytes = statSync(file).size;
   const seconds = ((Date.now() - began.getTime()) / 1000).toFixed(1);
   progress.report(`${file}, ${bytes} bytes, in ${seconds} s`);
   return { file, bytes, manifest, hadQuorum };
 }
 
+/** Chooses the member to copy, and judges that member by the verdict on the cluster. */
+async function chooseSource(
+  cluster: OperatedCluster,
+  from: string | undefined,
+  progress: Progress,
+): Promise<Source> {
+  const hosts = cluster.members.filter(({ name }) => name === (from ?? name));
+  const answers = await Promise.all(hosts.map(standingOf));
+  const sources = answers.filter((answer) => typeof answer !== "string");
+  const best = bestOf(sources);
+  if (!best) {
+    throw new LabError(
+      `no member of etcd in ${cluster.origin} answers with data (${answers.join("; ")}); ` +
+        `${cluster.commands.diagnose} says why`,
+    );
+  }
+  progress.show("comparing the members' data");
+  const found = await readVerdict(cluster, [best.host]).catch((error: Error) => error);
+  const [largestGroup = []] = found instanceof Error ? [] : found.groups;
+  const source = bestOf(sources.filter(({ host }) => largestGroup.includes(host.name))) ?? best;
+  const noQuorum = source.hasQuorum ? undefined : `${source.host.name} has proved no quorum`;
+  const doubt = doubtOf(found, cluster.members.length, source.host.name) ?? noQuorum;
+  return { ...source, doubt: doubt && stripControlCharacters(doubt) };
+}
+
 /**
  * The first choice is the leader, whose log has every committed entry. The second choice is any
  * member with a quorum, and the last is the member with the highest raft index.
  */
-async function chooseSource(cluster: OperatedCluster, from: string | undefined): Promise<Source> {
-  const hosts = cluster.members.filter(({ name }) => name === (from ?? name));
-  const answers = await Promise.all(hosts.map(standingOf));
-  const sources = answers.filter((answer) => typeof answer !== "string");
-  const best =
-    sources.find(({ isLeader }) => isLeader) ??
-    sources.find(({ hasQuorum }) => hasQuorum) ??
-    sources.sort((one, other) => other.raftIndex - one.raftIndex)[0];
-  if (best) return best;
-  throw new LabError(
-    `no member of etcd in ${cluster.origin} answers with data (${answers.join("; ")}); ` +
-      `${cluster.commands.diagnose} says why`,
-  );
-}
+const bestOf = (sources: readonly Source[]): Source | undefined =>
+  sources.find(({ isLeader }) => isLeader) ??
+  sources.find(({ hasQuorum }) => hasQuorum) ??
+  sources.toSorted((one, other) => other.raftIndex - one.raftIndex)[0];
 
 /** Returns the reason if a member cannot be copied. */
 async function standingOf(host: EtcdHost): Promise<Source | string> {
@@ -107,6 +133,7 @@ async function standingOf(host: EtcdHost): Promise<Source | string> {
     isLeader: facts.get("leader") === "yes",
     raftIndex: Number(facts.get("index")),
     bytes: Number(facts.get("bytes")) || 0,
+    certificate: Buffer.from(facts.get("certificate") ?? "", "base64").toString(),
   };
 }
 
@@ -114,7 +141,7 @@ async function standingOf(host: EtcdHost): Promise<Source | string> {
 async function receiveCopy(
   output: ScriptOutput,
   { origin, members }: OperatedCluster,
-  { host: { name }, hasQuorum }: Source,
+  { host: { name }, hasQuorum, doubt }: Source,
   draft: Draft,
   progress: Progress,
 ): Promise<Manifest> {
@@ -133,6 +160,7 @@ async function receiveCopy(
     etcd: factOf(facts, "version", name),
     token: factOf(facts, "token", name),
     source: name,
+    ...(doubt && { doubt }),
     members: Object.fromEntries(members.map((member) => [member.name, member.peer])),
   };
   const parts = closingFacts.all("file").map((line) => partOf(line, output, progress));

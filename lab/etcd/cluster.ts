@@ -8,7 +8,7 @@ export interface OperatedCluster {
   /** The folder for backups whose file the user has not named. */
   readonly backupsFolder: string;
   /** The commands that messages suggest. */
-  readonly commands: Readonly<Record<"backup" | "recover" | "diagnose", string>>;
+  readonly commands: Readonly<Record<"backup" | "recover" | "up" | "diagnose", string>>;
 }
 
 /** Where a long operation tells what it does. */

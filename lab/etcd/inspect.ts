@@ -1,3 +1,4 @@
+import type { Facts } from "../../components/internal/index.ts";
 import { type EtcdHost, etcdStream, factsUntil, quorumIn } from "../hosts/etcd/script.ts";
 import {
   type EtcdKey,
@@ -40,6 +41,11 @@ export interface MemberInspection {
   readonly written: Date | undefined;
   /** The time at which an unfinished restore of this backup has stopped the member. */
   readonly withdrawn: Date | undefined;
+  /** The state of a restore of any backup; undefined if there is none. */
+  readonly restore: "running" | "unfinished" | undefined;
+  readonly hasAuthentication: boolean;
+  /** False if the member's etcd is too old to move a restored revision on. */
+  readonly movesRevision: boolean;
   /** The error that etcd logs if it cannot use the member's data; empty otherwise. */
   readonly complaint: string;
   readonly running: boolean;
@@ -54,7 +60,10 @@ export const idOf = ({ parts }: Pick<Backup, "parts">): string =>
   parts.map(({ sha256 }) => sha256).join("-");
 
 /** The running cluster may be much larger than the backup. etcd recommends at most 8 GB. */
-const LARGEST_DATABASE = 8e9;
+export const LARGEST_DATABASE = 8e9;
+
+export const timeIn = ({ get }: Facts, key: string): Date | undefined =>
+  get(key) ? new Date(Number(get(key)) * 1_000) : undefined;
 
 /** Inspects an etcd member before a restore, without changing anything. */
 export function inspectMember(host: EtcdHost, backup: Backup): Promise<MemberInspection> {
@@ -67,7 +76,6 @@ export function inspectMember(host: EtcdHost, backup: Backup): Promise<MemberIns
       if (error instanceof UnlistedKeys) return undefined;
       throw error;
     });
-    const timeOf = (key: string) => (get(key) ? new Date(Number(get(key)) * 1_000) : undefined);
     return {
       name: host.name,
       peer: host.peer,
@@ -75,13 +83,30 @@ export function inspectMember(host: EtcdHost, backup: Backup): Promise<MemberIns
       token: get("token") ?? "",
       servesV2: get("v2") === "yes",
       free: Number(get("free") ?? 0),
-      written: timeOf("written"),
-      withdrawn: timeOf("withdrawn"),
+      written: timeIn(facts, "written"),
+      withdrawn: timeIn(facts, "withdrawn"),
+      restore: (["running", "unfinished"] as const).find((state) => state === get("restore")),
+      hasAuthentication: get("authentication") === "on",
+      movesRevision: get("moves") === "yes",
       complaint: get("complaint") ?? "",
       running: get("running") === "yes",
       healthy: quorumIn(facts),
       keys,
     };
+  });
+}
+
+/** Compares the data of a member that the restore `runId` has stopped with the backup. */
+export function compareStoppedMember(
+  host: EtcdHost,
+  backup: Backup,
+  runId: string,
+): Promise<KeyComparison> {
+  const variables = { RUN: runId };
+  const call = { script: RESTORE_SCRIPT, verb: "list_stopped", variables, bytes: LARGEST_DATABASE };
+  return etcdStream(host, call, async (output) => {
+    await factsUntil(output, "keys");
+    return compareKeys(listedKeys(output, host.name), backup.keys());
   });
 }
 

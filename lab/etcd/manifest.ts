@@ -30,6 +30,8 @@ const About = z.strictObject({
   source: z.string(),
   /** The peer URL of each etcd member, by member name. */
   members: z.record(z.string(), z.string()),
+  /** Why the copied member may not have had the cluster's data. */
+  doubt: z.string().optional(),
   /** The number of keys of each API, and one hash over all keys. */
   keys: z.strictObject({ v2: z.int(), v3: z.int(), sha256: z.string() }),
 });

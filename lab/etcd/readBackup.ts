@@ -11,7 +11,16 @@ import { LabError } from "../hosts/errors.ts";
 import { parseJsonOrUndefined } from "../hosts/readJson.ts";
 import { type Progress, withShownBytes } from "./cluster.ts";
 import { compareNames, EtcdKey, type SortedKeys } from "./keys.ts";
-import { DATA, KEY_ARRAY, KEY_LINES, MANIFEST, Manifest, SNAPSHOT, type Sum } from "./manifest.ts";
+import {
+  type About,
+  DATA,
+  KEY_ARRAY,
+  KEY_LINES,
+  MANIFEST,
+  Manifest,
+  SNAPSHOT,
+  type Sum,
+} from "./manifest.ts";
 
 /** A file inside of a backup. */
 export interface StoredPart extends Sum {
@@ -22,7 +31,9 @@ export interface StoredPart extends Sum {
 }
 
 export interface Backup {
-  readonly manifest: Manifest;
+  readonly manifest: About;
+  /** True for a file from `etcdctl snapshot save`, whose manifest has the time of the file. */
+  readonly isSnapshot?: boolean;
   /** The files from which a member starts. */
   readonly parts: readonly StoredPart[];
   /** The size of those files on a member's disk. */
@@ -41,7 +52,9 @@ export async function readBackup(file: string, progress?: Pick<Progress, "show">
   const size = sizeOf(file);
   if (size === 0) throw refuse("it is empty");
   const found = await measureParts(file, size, progress).catch((error) => {
-    throw error.syscall ? error : refuse("it is not a tar archive, or it is truncated");
+    throw error.syscall
+      ? error
+      : refuse("it is neither a tar archive nor a snapshot of etcd, or it is truncated");
   });
   const manifest = await manifestIn(found.get(MANIFEST));
   if (!manifest)
@@ -63,6 +76,21 @@ export async function readBackup(file: string, progress?: Pick<Progress, "show">
     parts,
     unpackedBytes: parts.reduce((sum, { unpackedBytes }) => sum + unpackedBytes, 0),
     keys: () => (manifest.format === 1 ? keysInArray : keysInLines)(list.read),
+  };
+}
+
+/** Returns the variable FILES of restore.sh, and the input that goes with it. */
+export function sending(
+  parts: readonly StoredPart[],
+  progress: Pick<Progress, "show">,
+): { readonly FILES: string; readonly input: AsyncIterable<Buffer> } {
+  async function* contents(): AsyncGenerator<Buffer> {
+    for (const { name, bytes, read } of parts)
+      yield* withShownBytes(read(), bytes, `sending ${name}`, progress);
+  }
+  return {
+    FILES: parts.map(({ name, bytes }) => `${name} ${bytes}`).join("\n"),
+    input: contents(),
   };
 }
 
@@ -100,7 +128,11 @@ async function measureParts(
   return parts;
 }
 
-async function measure(name: string, chunks: AsyncIterable<unknown>, read: () => Readable) {
+export async function measure(
+  name: string,
+  chunks: AsyncIterable<unknown>,
+  read: () => Readable,
+): Promise<Pick<StoredPart, "sha256" | "unpackedBytes">> {
   const hashed = async (): Promise<string> => {
     const hash = createHash("sha256");
     for await (const chunk of chunks) hash.update(chunk as Buffer);

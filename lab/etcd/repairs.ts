@@ -15,11 +15,14 @@ import { joinAnew, REPLACE_SCRIPT } from "./replace.ts";
 
 // The steps that mend what the verdict of components/etcd/scripts/health.sh finds.
 
-/** Returns the verdict of the first member whose host answers. Throws if no host answers. */
-export async function readVerdict({ members }: OperatedCluster): Promise<EtcdStorage> {
+/** Returns the verdict of the first asked member whose host answers. Throws if no host answers. */
+export async function readVerdict(
+  { members }: OperatedCluster,
+  asked: readonly EtcdHost[] = members,
+): Promise<EtcdStorage> {
   const call = { script, verb: "room", variables: { PEERS: peersOf(members) } };
   const reasons: string[] = [];
-  for (const member of members) {
+  for (const member of asked) {
     const facts = await etcdScript(member, call).catch((error: Error) => error);
     if (!(facts instanceof Error)) return parseEtcdStorage(facts);
     reasons.push(facts.message);

@@ -14,7 +14,9 @@
 #   STAMP          the time that names the folder with the former data
 #   JOINER, PEER   the name and the peer URL of the other member
 #   INITIAL        for `join`: the value of --initial-cluster, as printed by `add`
+#   RUN            the id of the restore that runs the verb; empty in a repair
 . ../hosts/etcd/client.sh
+. ../../components/etcd/scripts/restoring.sh
 
 PID_FILE=/run/$UNIT.pid
 DATA=$STATE/data
@@ -22,11 +24,27 @@ ASIDE=$STATE/data.before-${STAMP-}
 
 # take_turn: waits for the end of an earlier verb, which goes on after its SSH connection is lost.
 take_turn() {
-  umask 077
-  # If the folder was lost along with the data, $STATE may be a dangling symlink.
-  mkdir -p "$(readlink -m "$STATE")"
+  create_state_folder
   exec 9<"$STATE"
   flock 9
+  check_own_turn
+}
+
+# If the folder was lost along with the data, $STATE may be a dangling symlink.
+create_state_folder() {
+  umask 077
+  mkdir -p "$(readlink -m "$STATE")"
+}
+
+# A restore loses its lock with its connection, and another restore may then have begun.
+check_own_turn() {
+  local holder
+  if [ -z "${RUN-}" ]; then
+    check_no_restore
+    return
+  fi
+  holder=$(cat "$RESTORE_LOCK")
+  [ "$holder" = "$RUN" ] || refuse "another restore has taken over"
 }
 
 halt() {
@@ -51,6 +69,7 @@ add() {
 # members until they have been connected for 5 seconds.
 change_members() {
   local deadline
+  check_own_turn
   deadline=$(print_deadline "$LONG_SEC")
   until answer=$("$1" 2>&1); do
     if is_past "$deadline"; then refuse "it has not changed the member at $PEER: $(echo "$answer" | tail -n 1)"; fi

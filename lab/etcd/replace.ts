@@ -9,6 +9,8 @@ export interface Replacement {
   readonly stamp: string;
   /** The size of the new data. */
   readonly bytes: number;
+  /** The id of the restore that replaces the data, if a restore does. */
+  readonly runId?: string;
 }
 
 export const describeAside = (facts: Facts): string =>
@@ -18,12 +20,12 @@ export const describeAside = (facts: Facts): string =>
 export async function joinAnew(
   joiner: EtcdHost,
   sponsor: EtcdHost,
-  { stamp, bytes }: Replacement,
+  { stamp, bytes, runId: RUN = "" }: Replacement,
 ): Promise<string> {
   const script = REPLACE_SCRIPT;
-  const entry = { JOINER: joiner.name, PEER: joiner.peer };
+  const entry = { JOINER: joiner.name, PEER: joiner.peer, RUN };
   const added = await etcdScript(sponsor, { script, verb: "add", variables: entry });
-  const variables = { STAMP: stamp, INITIAL: added.get("initial") ?? "" };
+  const variables = { STAMP: stamp, INITIAL: added.get("initial") ?? "", RUN };
   const joined = await etcdScript(joiner, { script, verb: "join", variables, bytes });
   return `${joiner.name} has joined; ${describeAside(joined)}`;
 }

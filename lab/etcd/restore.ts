@@ -1,26 +1,20 @@
+import { randomUUID } from "node:crypto";
 import { counted, type Facts } from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
-import { type EtcdHost, etcdScript, etcdStream, factsUntil } from "../hosts/etcd/script.ts";
+import { type EtcdHost, etcdScript } from "../hosts/etcd/script.ts";
 import { stampOf } from "./backupFolder.ts";
-import { type Progress, withShownBytes } from "./cluster.ts";
-import { idOf, RESTORE_SCRIPT as script } from "./inspect.ts";
-import { type EtcdKey, isSameEntry, listedKeys, pairsOf, readableKey } from "./keys.ts";
-import { type NetworkSource, storeVariable } from "./networks.ts";
-import type { Backup } from "./readBackup.ts";
+import { compareStoppedMember, idOf, RESTORE_SCRIPT as script, timeIn } from "./inspect.ts";
+import { type Preparation, prepare } from "./prepare.ts";
 import { describeAside, joinAnew } from "./replace.ts";
+import { withRestoreLocks } from "./restoreLock.ts";
+import { keepsNetworks, newerKeysOn } from "./restorePlan.ts";
 
-export interface Restore {
-  readonly hosts: readonly EtcdHost[];
-  readonly backup: Backup;
-  readonly networks: NetworkSource;
-  /** True if the cluster's v2 API must be closed to named clients. */
-  readonly locksV2: boolean;
-  readonly progress: Progress;
-  /** Ends the restore after the current step, and puts the former data back. */
-  readonly signal: AbortSignal;
+export interface Restore extends Preparation {
+  /** True if the user gives up the keys that the backup lacks. */
+  readonly overwrites: boolean;
 }
 
-type RunVerb = (host: EtcdHost, verb: string) => Promise<Facts>;
+type RunVerb = (host: EtcdHost, verb: string, variables?: Record<string, string>) => Promise<Facts>;
 
 /**
  * Restores a backup on all members. If a step fails, puts the former data back and throws a
@@ -28,95 +22,122 @@ type RunVerb = (host: EtcdHost, verb: string) => Promise<Facts>;
  * leaves only one of them running.
  */
 export async function restore(request: Restore): Promise<void> {
-  const { hosts, backup, progress, signal } = request;
-  const [first, ...others] = hosts;
+  const [first] = request.hosts;
   if (!first) return;
-  const replacement = { stamp: stampOf(new Date()), bytes: backup.unpackedBytes };
-  const variables = { STAMP: replacement.stamp, BACKUP: idOf(backup) };
-  const run: RunVerb = (host, verb) =>
-    etcdScript(host, { script, verb, variables, bytes: replacement.bytes });
-
-  await prepare(first, request).catch((error: Error) => {
+  const runId = randomUUID();
+  let isPrepared = false;
+  await withRestoreLocks(request.hosts, runId, async () => {
+    await prepare(first, request, runId);
+    isPrepared = true;
+    await replaceData(first, request, runId);
+  }).catch((error: Error) => {
+    if (isPrepared) throw error;
     throw new LabError(`the restore failed before it changed a member: ${error.message}`);
   });
+}
+
+async function replaceData(first: EtcdHost, request: Restore, runId: string): Promise<void> {
+  const { hosts, backup, progress, signal } = request;
+  const replacement = { stamp: stampOf(new Date()), bytes: backup.unpackedBytes, runId };
+  const common = { STAMP: replacement.stamp, BACKUP: idOf(backup), RUN: runId };
+  const run: RunVerb = (host, verb, own) =>
+    etcdScript(host, { script, verb, variables: { ...common, ...own }, bytes: replacement.bytes });
+
   // A member may stop even if the answer of its host is lost, so it is listed before it stops.
   const stopped: EtcdHost[] = [];
   try {
-    for (const host of others) {
+    const lastWrites: (Date | undefined)[] = [];
+    for (const host of hosts) {
       signal.throwIfAborted();
       stopped.push(host);
-      await run(host, "withdraw");
+      lastWrites.push(timeIn(await run(host, "withdraw"), "written"));
       progress.report(`stopped ${host.name}`);
     }
+    if (!request.overwrites) await refuseNewerKeys(request, lastWrites, runId);
     signal.throwIfAborted();
-    stopped.unshift(first);
     progress.show(`starting ${first.name} from the backup`);
     const switched = await run(first, "switch");
     const keys = counted(backup.manifest.keys.v2 + backup.manifest.keys.v3, "key");
     progress.report(
       `${first.name} runs from the backup, with its ${keys}; ${describeAside(switched)}`,
     );
-    for (const host of others) {
+    for (const host of hosts.slice(1)) {
       signal.throwIfAborted();
       progress.show(`${host.name} is fetching the data`);
       progress.report(await joinAnew(host, first, replacement));
     }
   } catch (error) {
-    const outcome = await putBack(first, stopped, run, progress);
+    const outcome = await putBack(request, stopped, run, replacement.stamp);
     const { message } = signal.aborted ? signal.reason : error;
-    const folder = outcome ? `, in data.before-${replacement.stamp}` : "";
-    throw new LabError(
-      `the restore failed, and ${outcome ?? "the old data was put back"}${folder}: ${message}`,
+    throw new LabError(`the restore failed, and ${outcome}: ${message}`);
+  }
+  await finish(request, run, false);
+}
+
+/** Throws if a client has written since the plan. `lastWrites` are in the order of the hosts. */
+async function refuseNewerKeys(
+  { hosts, members, backup, progress }: Restore,
+  lastWrites: readonly (Date | undefined)[],
+  runId: string,
+): Promise<void> {
+  progress.show("comparing the stopped members' keys with the backup");
+  const comparisons = hosts.map(async (host, index) => {
+    const { written, withdrawn, complaint } = members[index] ?? {};
+    // The plan has let an earlier restore's member pass unread.
+    const isAsPlanned = !withdrawn && Number(lastWrites[index]) === Number(written);
+    if (!lastWrites[index] || complaint || isAsPlanned) return undefined;
+    return compareStoppedMember(host, backup, runId).then(
+      (keys) => newerKeysOn(host.name, keys, keepsNetworks(members)),
+      ({ message }: Error) => `the keys of ${host.name} cannot be compared again (${message})`,
     );
-  }
-  for (const host of hosts) await finish(host, run, progress);
-}
-
-/** Makes a cluster of one from the backup, beside the running member, and verifies its keys. */
-async function prepare(host: EtcdHost, request: Restore): Promise<void> {
-  const { backup, networks, locksV2, progress, signal } = request;
-  progress.report(`sending the backup to ${host.name}, and starting a scratch member from it`);
-  const FILES = backup.parts.map(({ name, bytes }) => `${name} ${bytes}`).join("\n");
-  const variables = { FILES, LOCKS_V2: locksV2 ? "yes" : "no", ...(await storeVariable(networks)) };
-  async function* contents(): AsyncGenerator<Buffer> {
-    for (const { name, bytes, read } of backup.parts)
-      yield* withShownBytes(read(), bytes, `sending ${name}`, progress);
-  }
-  const call = { script, verb: "prepare", variables, bytes: backup.unpackedBytes, signal };
-  await etcdStream(host, { ...call, input: contents() }, async (output) => {
-    await factsUntil(output, "keys", progress.show);
-    progress.show("comparing the scratch member's keys with the backup");
-    for await (const [found, saved] of pairsOf(listedKeys(output, host.name), backup.keys())) {
-      if (isSameEntry(found, saved)) continue;
-      const key = readableKey((found ?? saved) as EtcdKey);
-      throw new LabError(`${host.name} started, but the key ${key} differs from the backup`);
-    }
-    await factsUntil(output, "prepared");
   });
+  const loss = (await Promise.all(comparisons)).find(Boolean);
+  if (loss) throw new LabError(`${loss}; pass --overwrite to restore anyway`);
 }
 
-/** Returns what is left to do, or undefined if all members have their former data again. */
+/** Returns what has become of the members. */
 async function putBack(
-  first: EtcdHost,
+  request: Restore,
   stopped: readonly EtcdHost[],
   run: RunVerb,
-  progress: Progress,
-): Promise<string | undefined> {
+  stamp: string,
+): Promise<string> {
+  const { members, progress } = request;
   progress.show("putting the old data back");
+  // The members that an earlier restore has stopped could form a second cluster.
+  const wasUnfinished = members.some((member) => member.restore === "unfinished");
+  // etcd 3.5 keeps the cluster's id in a copy with v2 keys, so a restored member could reach old data.
+  // put_back stops its member again, and reports a failure.
+  for (const host of stopped) await run(host, "halt").catch(() => undefined);
   const left: string[] = [];
-  for (const host of stopped) {
+  for (const [index, host] of stopped.entries()) {
+    const STARTS = wasUnfinished && !members[index]?.running ? "no" : "yes";
     try {
-      const undone = (await run(host, "put_back")).get("aside");
+      const undone = (await run(host, "put_back", { STARTS })).get("aside");
       if (undone) progress.report(`${host.name} keeps the restored data in ${undone}`);
     } catch (error) {
       progress.report(`${host.name} could not be put back: ${(error as Error).message}`);
       left.push(host.name);
     }
   }
-  if (!stopped.includes(first)) await finish(first, run, progress);
-  return left.length === 0 ? undefined : `the data of ${left.join(", ")} may still be set aside`;
+  await finish(request, run, wasUnfinished || left.length > 0);
+  if (left.length > 0)
+    return `the data of ${left.join(", ")} may still be set aside, in data.before-${stamp}`;
+  return wasUnfinished ? "the earlier restore is still not finished" : "the old data was put back";
 }
 
-/** The next restore removes what a failure here leaves, so the failure is only reported. */
-const finish = (host: EtcdHost, run: RunVerb, progress: Progress): Promise<unknown> =>
-  run(host, "finish").catch((error) => progress.report(`could not clean up: ${error.message}`));
+/**
+ * The first host keeps its note the longest, because `recover` asks that host. The next `up` names a
+ * note that stays, so a failure here is only reported.
+ */
+async function finish(
+  { hosts, progress }: Restore,
+  run: RunVerb,
+  keepsNote: boolean,
+): Promise<void> {
+  for (const host of hosts.toReversed()) {
+    await run(host, "finish", { KEEPS_NOTE: keepsNote ? "yes" : "no" }).catch((error) =>
+      progress.report(`could not clean up: ${error.message}`),
+    );
+  }
+}

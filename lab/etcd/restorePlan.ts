@@ -1,11 +1,17 @@
 import { resolve } from "node:path";
-import { counted, hasHadClients, type StoredResource } from "../../components/internal/index.ts";
+import {
+  counted,
+  hasHadClients,
+  type StoredResource,
+  stripControlCharacters,
+} from "../../components/internal/index.ts";
 import { LabError } from "../hosts/errors.ts";
-import { backupsIn } from "./backupFolder.ts";
+import { backupsIn, isTrusted } from "./backupFolder.ts";
 import { megabytes, type OperatedCluster, type Progress } from "./cluster.ts";
-import { inspectMember, type MemberInspection } from "./inspect.ts";
+import { inspectMember, type KeyComparison, type MemberInspection } from "./inspect.ts";
 import { formatKeyCounts, readableKey } from "./keys.ts";
 import { type Backup, readBackup } from "./readBackup.ts";
+import { readSnapshot, snapshotNameOf } from "./snapshotFile.ts";
 
 export interface RestorePlan {
   readonly cluster: OperatedCluster;
@@ -24,12 +30,30 @@ export async function planRestore(
   progress: Progress,
 ): Promise<RestorePlan> {
   const file = given === undefined ? newestBackup(cluster) : resolve(given);
-  const backup = await readBackup(file, progress);
+  const snapshotName = await snapshotNameOf(file);
+  const backup = snapshotName
+    ? await readSnapshot(cluster, file, snapshotName, progress)
+    : await readBackup(file, progress);
   progress.show("comparing the members' keys with the backup");
   const members = await Promise.all(cluster.members.map((host) => inspectMember(host, backup)));
   const reasons = restoreBlockers(backup, members);
   if (reasons.length > 0) throw cannotRestore(file, reasons);
-  return { cluster, file, backup, members, risks: restoreWarnings(backup, members) };
+  const risks = [...sourceRisks(cluster, backup, members), ...restoreWarnings(backup, members)];
+  return { cluster, file, backup, members, risks };
+}
+
+/** Returns the reasons why the file may not have this cluster's data. */
+function sourceRisks(
+  { backupsFolder }: OperatedCluster,
+  { manifest, isSnapshot }: Backup,
+  members: readonly MemberInspection[],
+): string[] {
+  if (isSnapshot && isFromOtherCluster({ manifest }, members))
+    return ["the snapshot is of another cluster"];
+  if (!manifest.doubt) return [];
+  const trusted = backupsIn(backupsFolder).findLast(isTrusted);
+  const other = trusted ? `. The newest backup without a doubt is ${trusted}` : "";
+  return [`the backup is doubtful: ${stripControlCharacters(manifest.doubt)}${other}`];
 }
 
 export const cannotRestore = (file: string, reasons: readonly string[]): LabError =>
@@ -64,6 +88,7 @@ export function restoreBlockers(
   members: readonly MemberInspection[],
 ): string[] {
   const neededBytes = DISK_SPACE_FACTOR * Math.max(unpackedBytes, LOG_BYTES);
+  if (members.some(({ restore }) => restore === "running")) return ["another restore is running"];
   const reasons: string[] = [];
   for (const { name, version, servesV2, free } of members) {
     if (minor(version) !== minor(manifest.etcd))
@@ -94,34 +119,49 @@ const minor = (version: string): string => version.split(".").slice(0, 2).join("
  * the cluster's data is already lost, and none for what an unfinished restore has done.
  */
 export function restoreWarnings(
-  backup: Pick<Backup, "manifest">,
+  backup: Pick<Backup, "manifest" | "isSnapshot">,
   members: readonly MemberInspection[],
 ): string[] {
   const isNeeded =
     isFromOtherCluster(backup, members) ||
     members.some(({ withdrawn }) => withdrawn) ||
     !members.some(({ healthy, keys }) => healthy && keys?.holdsBackup);
-  const keepsNetworks = members.some(({ healthy }) => healthy);
-  const taken = new Date(backup.manifest.time);
-  const losses = members.flatMap((member) => lossOn(member, taken, keepsNetworks) ?? []);
+  // A snapshot may be much older than its file.
+  const taken = new Date(backup.isSnapshot ? 0 : backup.manifest.time);
+  const losses = members.flatMap((member) => lossOn(member, taken, keepsNetworks(members)) ?? []);
   return isNeeded
     ? losses
     : ["the cluster is healthy and holds every key of the backup", ...losses];
 }
 
-function lossOn(member: MemberInspection, taken: Date, keepsNetworks: boolean): string | undefined {
+/** True if the restore takes the engines' keys from a running member, and not from the backup. */
+export const keepsNetworks = (members: readonly MemberInspection[]): boolean =>
+  members.some(({ healthy }) => healthy);
+
+/** Describes the keys of the member `name` that a restore would lose, if there are any. */
+export function newerKeysOn(
+  name: string,
+  { newerOfUser, newerOfEngines }: KeyComparison,
+  keepsEngineKeys: boolean,
+): string | undefined {
+  const lost = keepsEngineKeys ? [newerOfUser] : [newerOfUser, newerOfEngines];
+  const count = lost.reduce((sum, each) => sum + each.count, 0);
+  const example = lost.find((each) => each.example)?.example;
+  return (
+    example &&
+    `${name} holds ${counted(count, "key")} that the backup lacks ` +
+      `or has with another value, such as ${readableKey(example)}`
+  );
+}
+
+function lossOn(
+  member: MemberInspection,
+  taken: Date,
+  keepsEngineKeys: boolean,
+): string | undefined {
   const { name, healthy, running, written, withdrawn, keys } = member;
   const isDataUsable = member.complaint === "";
-  if (keys) {
-    const lost = keepsNetworks ? [keys.newerOfUser] : [keys.newerOfUser, keys.newerOfEngines];
-    const count = lost.reduce((sum, each) => sum + each.count, 0);
-    const example = lost.find((each) => each.example)?.example;
-    return (
-      example &&
-      `${name} holds ${counted(count, "key")} that the backup lacks ` +
-        `or has with another value, such as ${readableKey(example)}`
-    );
-  }
+  if (keys) return newerKeysOn(name, keys, keepsEngineKeys);
   if (healthy || (running && isDataUsable))
     return `${name} is running, but its keys cannot be read`;
   if (!isDataUsable || !written || written <= taken) return undefined;
@@ -145,11 +185,24 @@ export function describeMemberState({
   return `${name}: ${running ? quorum : "not running"}, ${keys ? formatKeyCounts(keys.counts) : data}`;
 }
 
+/** True if the cluster's authentication is on. A member without a quorum may be out of date. */
+export function authenticates(members: readonly MemberInspection[]): boolean {
+  const withQuorum = members.filter(({ healthy }) => healthy);
+  return (withQuorum.length > 0 ? withQuorum : members).some((each) => each.hasAuthentication);
+}
+
 /** Returns the steps of a restore in order, as text to show to the user. */
 export function restoreSteps(members: readonly MemberInspection[]): string[] {
   const names = members.map(({ name }) => name);
   const [first, ...others] = names;
+  const [starter] = members;
+  const revision = starter?.movesRevision
+    ? "move the revision on, so that etcd cancels every watch of v3 keys that resumes"
+    : `go back to the backup's revision, because etcd ${starter?.version} cannot move it on: ` +
+      "restart your clients afterwards, or their watches miss changes";
   return [
+    revision,
+    ...(authenticates(members) ? ["keep the authentication on"] : []),
     `stop etcd on ${names.join(", ")}, and set the data aside`,
     `start ${first} from the backup, as a new cluster of one`,
     ...others.map((name) => `let ${name} join it`),

@@ -74,7 +74,7 @@ async function* chunksOf(file: string): AsyncGenerator<Buffer> {
 /** A write for each key would take ten times as long. */
 const BATCH_LENGTH = 2 ** 16;
 
-async function keepKeys(file: string, keys: SortedKeys): Promise<KeptKeys> {
+export async function keepKeys(file: string, keys: SortedKeys): Promise<KeptKeys> {
   const counts = { v2: 0, v3: 0 };
   async function* batches(): AsyncGenerator<Buffer> {
     let batch = "";

@@ -1,6 +1,6 @@
 import type { Finding, StoredResource } from "../../components/internal/index.ts";
 import { agreementSteps, quotaSteps, readVerdict } from "../etcd/repairs.ts";
-import { type EtcdStorage, needsChoice } from "../hosts/etcd/room.ts";
+import { type EtcdStorage, isRestoring, needsChoice } from "../hosts/etcd/room.ts";
 import { type RecordedCluster, recordedClusters, type StackAddress } from "./recordedEtcd.ts";
 
 export interface EtcdRepairs {
@@ -33,6 +33,8 @@ export function repairsOf(cluster: RecordedCluster, found: EtcdStorage | Error):
     const advice = [`${subject} could not be inspected: ${found.message}`];
     return { steps: [], advice, needsPerson: true };
   }
+  const restoring = found.verdict.find(isRestoring);
+  if (restoring) return { steps: [], advice: [`${subject}: ${restoring.what}`], needsPerson: true };
   const agreement = agreementSteps(cluster, found);
   const doubts = found.unknown.length === 0 ? [] : [found.unknown.join(", and ")];
   const advice = doubts.map((doubt) => `${subject}: ${doubt}. ${diagnose} mends that, or says why`);

@@ -60,6 +60,7 @@ export function recordedClusters(
       commands: {
         backup: `npx dockernet backup ${options}`,
         recover: `npx dockernet recover ${options}`,
+        up: `pulumi up ${options}`,
         diagnose: `pulumi up ${options}`,
       },
     };

@@ -18,10 +18,10 @@ export const asBackupCommand = (command: Command, defaultFolder: string): Comman
   command
     .description(
       "Copies the keys of the etcd cluster, v2 and v3, from one member into " +
-        "one file. Without a quorum, the backup may lack the latest writes. The file " +
+        "one file. The backup is doubtful unless most members agree with that member. The file " +
         "is written only after a scratch member has started from the copy and holds " +
         "the same keys. The file has no password and is readable by its owner only. " +
-        "Exit codes: 0 the backup is good, 2 no backup was written.",
+        "Exit codes: 0 the backup is good, 1 it is doubtful, 2 no backup was written.",
     )
     .argument("[file]", `file to write (default: ${defaultFolder}/etcd-TIME.tar)`)
     .option(
@@ -44,11 +44,18 @@ export async function backUp(
   const options = { file: given === undefined ? undefined : resolve(given) };
   const saved = await withProgress(report, (progress) => saveBackup(cluster, progress, options));
   const { file, bytes, manifest, hadQuorum } = saved;
-  // A backup without a quorum may be stale, and the older backups may be complete.
-  const prunes = keep !== undefined && hadQuorum;
+  // A doubtful backup may be stale, and the older backups may be complete.
+  const prunes = keep !== undefined && !manifest.doubt;
   const removed = prunes ? pruneBackups(cluster.backupsFolder, keep, file) : [];
   const { format: _format, files: _files, ...about } = manifest;
   if (json) console.log(indentedJson({ file, bytes, ...about, hadQuorum, removed }));
   for (const each of removed) report(`removed ${each}`);
+  if (manifest.doubt) {
+    const { diagnose } = cluster.commands;
+    console.error(
+      `error: ${file} is doubtful: ${manifest.doubt}. No older backup was removed; ${diagnose} says more`,
+    );
+    process.exitCode = 1;
+  }
   return saved;
 }

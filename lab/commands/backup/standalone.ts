@@ -19,8 +19,5 @@ async function backup(
 ): Promise<void> {
   outliveReader();
   const { cluster } = await findCluster(options);
-  const { hadQuorum } = await backUp(cluster, file, options);
-  if (hadQuorum) return;
-  // cron mails what a job prints on standard error.
-  console.error(`warning: etcd has no quorum; ${cluster.commands.diagnose} says why`);
+  await backUp(cluster, file, options);
 }

@@ -82,7 +82,7 @@ async function run(
 
   const { resources } = await readExport(environment);
   const networks = hasStore(outputs) ? await networkSourceOf(plan, resources) : "backup";
-  await carryOutRestore(plan, resources, networks);
+  await carryOutRestore(plan, resources, networks, options);
   if (networks === "none") await rebuild(environment, [ETCD_LAB], "everything");
   else await releaseEndpoints(outputs);
   return checkAndRepair(environment);

@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import type { StoredResource } from "../../../components/internal/index.ts";
+import { certificatesOf, type StoredResource } from "../../../components/internal/index.ts";
 import { formatKeyCounts } from "../../etcd/keys.ts";
 import type { NetworkSource } from "../../etcd/networks.ts";
 import { restore } from "../../etcd/restore.ts";
@@ -18,7 +18,10 @@ export interface RestoreOptions {
 /** Adds what `lab restore` and `dockernet restore` have in common. */
 export const asRestoreCommand = (command: Command): Command =>
   command
-    .argument("[file]", "backup to restore (default: the newest in the default folder of backup)")
+    .argument(
+      "[file]",
+      "backup, or file of etcdctl snapshot save (default: the newest in the default folder of backup)",
+    )
     .option("--yes", "restore without asking")
     .option(
       "--overwrite",
@@ -36,10 +39,13 @@ export async function isConfirmed(
   options: RestoreOptions,
 ): Promise<boolean> {
   const { time, source, etcd, keys } = backup.manifest;
+  const origin = backup.isSnapshot
+    ? `by ${source}, at the latest ${time}`
+    : `${time} from ${source}, etcd ${etcd}`;
   const lines = [
     heading,
     `Backup: ${file}`,
-    `Taken: ${time} from ${source}, etcd ${etcd}, ${formatKeyCounts(keys)}`,
+    `Taken: ${origin}, ${formatKeyCounts(keys)}`,
     ...members.map((each) => `Member: ${describeMemberState(each)}`),
     ...risks.map((risk) => `Risk: ${risk}`),
     "Plan:",
@@ -58,12 +64,16 @@ export async function carryOutRestore(
   { cluster, backup, members }: RestorePlan,
   state: readonly StoredResource[],
   networks: NetworkSource,
+  { overwrite }: RestoreOptions,
 ): Promise<void> {
   const interruption = new AbortController();
   const { signal } = interruption;
   const interrupt = () => interruption.abort(new LabError("it was interrupted"));
   const locksV2 = members.some((member) => needsV2Lock(member, state));
-  const request = { hosts: cluster.members, backup, networks, locksV2, signal };
+  const access = certificatesOf(state, members[0]?.token ?? "")?.access ?? "";
+  const overwrites = overwrite === true;
+  const hosts = cluster.members;
+  const request = { hosts, members, backup, networks, locksV2, access, overwrites, signal };
   console.log("");
   await handlingSignals(interrupt, () =>
     withProgress(report, (progress) => restore({ ...request, progress })),

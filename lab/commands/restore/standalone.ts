@@ -55,7 +55,7 @@ async function run(file: string | undefined, options: Options): Promise<number> 
   await gate.refuseNewRun();
   const hasEngines = StoreEngineRecord.readAll(state).some(({ token }) => token === cluster.token);
   const networks = hasEngines ? await networkSourceOf(plan, state) : "backup";
-  await carryOutRestore(plan, state, networks);
+  await carryOutRestore(plan, state, networks, options);
   const { verdict, unknown } = await readVerdict(cluster);
   const faults = [...verdict.map(({ what }) => what), ...unknown];
   console.log(`\nEtcdCluster "${cluster.name}" is restored.`);

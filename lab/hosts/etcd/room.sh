@@ -14,6 +14,7 @@
 #   PEERS  one "NAME CLIENT_URL" line for each member of the cluster (only for `room`)
 . ./client.sh
 . ../../../components/etcd/scripts/health.sh
+. ../../../components/etcd/scripts/restoring.sh
 
 # Prints nothing if the member does not respond.
 revision() { print_status_field "$OWN_MEMBER" Revision 2>/dev/null || :; }
@@ -22,6 +23,8 @@ room() {
   echo "folder $STATE"
   echo "data $(print_data_condition)"
   read_etcdctl_api
+  restore_problem=$(print_restore_problem) || echo "unknown the lock of a restore cannot be read"
+  [ -z "$restore_problem" ] || echo "problem etcd-restoring $restore_problem"
   shortage=$(print_disk_shortage) || echo "unknown the free disk space cannot be read"
   [ -z "$shortage" ] || echo "problem etcd-free $shortage"
   [ -n "$(revision)" ] || judge_silent_member

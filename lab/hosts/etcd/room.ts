@@ -21,6 +21,8 @@ export interface EtcdStorage {
   readonly verdict: readonly Finding[];
   /** Why the verdict is incomplete; empty if the verdict is complete. */
   readonly unknown: readonly string[];
+  /** The members that do not answer with a quorum. Each of them is a reason in `unknown` too. */
+  readonly silent: readonly string[];
   /** The names of the members with the same data, largest group first; empty unless they differ. */
   readonly groups: readonly (readonly string[])[];
   readonly alarms: readonly string[];
@@ -57,6 +59,7 @@ export function parseEtcdStorage({ get, all }: Facts): EtcdStorage {
     data: get("data") ?? "unknown",
     verdict,
     unknown: all("unknown"),
+    silent: all("silent"),
     groups: all("group").map((names) => names.split(", ")),
     alarms: all("alarm"),
   };
@@ -114,3 +117,6 @@ export function etcdStorageProblems({ folder, data, verdict }: EtcdStorage): Fin
 /** True if a finding needs a person to choose the member whose data goes on. */
 export const needsChoice = ({ id }: Finding): boolean =>
   id === "etcd-split" || id === "etcd-restore";
+
+/** True if a restore is running or is not finished, so that nothing else may change the members. */
+export const isRestoring = ({ id }: Finding): boolean => id === "etcd-restoring";

@@ -5,7 +5,12 @@ import { saveBackup } from "../../etcd/backup.ts";
 import type { OperatedCluster } from "../../etcd/cluster.ts";
 import { quotaSteps, readVerdict } from "../../etcd/repairs.ts";
 import { LabError } from "../../hosts/errors.ts";
-import { etcdStorageProblems, needsChoice, readEtcdStorage } from "../../hosts/etcd/room.ts";
+import {
+  etcdStorageProblems,
+  isRestoring,
+  needsChoice,
+  readEtcdStorage,
+} from "../../hosts/etcd/room.ts";
 import { hasQuorum } from "../../hosts/etcd.ts";
 import { shellOn } from "../../hosts/overSsh.ts";
 import { hostNamed } from "../../hosts/sshSessions.ts";
@@ -33,19 +38,21 @@ export function clusterOfLab(environment: string, outputs: Outputs): OperatedClu
   const commands = {
     backup: `npx lab backup ${environment}`,
     recover: `npx lab recover ${environment}`,
+    up: `npx pulumi up --stack ${environment}`,
     diagnose: `npx lab explain ${environment} 9.3`,
   };
   return { origin: environment, members, backupsFolder: backupsFolder(environment), commands };
 }
 
 /** Backs up an environment's etcd before a repair, from the member `from` if one is named. */
-export function backUpBeforeRepair(
+export async function backUpBeforeRepair(
   environment: string,
   outputs: Outputs,
   from?: string,
-): Promise<unknown> {
+): Promise<void> {
   const progress = { report: (line: string) => console.log(`backup: ${line}`), show() {} };
-  return saveBackup(clusterOfLab(environment, outputs), progress, { from });
+  const { manifest } = await saveBackup(clusterOfLab(environment, outputs), progress, { from });
+  if (manifest.doubt) progress.report(`this copy may be behind: ${manifest.doubt}`);
 }
 
 /** Returns a step that compacts and defragments etcd if its database has reached the quota. */
@@ -78,13 +85,20 @@ export async function damagedMembers(members: readonly Member[]): Promise<string
   return members.filter((_, index) => states[index] === "damaged").map(({ name }) => name);
 }
 
-/** Returns a finding, without a repair, if etcd's members have split or hold different data. */
+/** Returns a finding, without a repair, if etcd's members have split, differ, or are being restored. */
 export async function divergence(
   environment: string,
   members: readonly Member[],
 ): Promise<Finding | undefined> {
   for (const { name, on, session } of members) {
     const room = await readEtcdStorage(session, name, members);
+    const restoring = room?.verdict.find(isRestoring);
+    if (restoring)
+      return problem(
+        restoring.id,
+        `etcd on ${on}: ${restoring.what}`,
+        `npx lab restore ${environment}`,
+      );
     const found = room?.verdict.find(needsChoice);
     if (!found) continue;
     const fix = `choose the member whose data goes on: npx lab recover ${environment} --from MEMBER`;

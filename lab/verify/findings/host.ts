@@ -210,6 +210,7 @@ const storageFixes = (
   ),
   "etcd-compact": markAsPlaced(sh`npx lab recover ${environment}`),
   "etcd-replace": withoutData,
+  "etcd-restoring": markAsPlaced(sh`npx lab restore ${environment}`),
   "etcd-split": markAsPlaced(
     sh`npx lab recover ${environment} --from MEMBER, with the member whose data goes on`,
   ),

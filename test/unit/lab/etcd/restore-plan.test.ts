@@ -8,6 +8,7 @@ import {
   describeMemberState,
   isFromOtherCluster,
   restoreBlockers,
+  restoreSteps,
   restoreWarnings,
 } from "../../../../lab/etcd/restorePlan.ts";
 import { RELEASES } from "../../../support/released/releases.ts";
@@ -28,6 +29,9 @@ const member = async (
   free: 1e9,
   written: undefined,
   withdrawn: undefined,
+  restore: undefined,
+  hasAuthentication: false,
+  movesRevision: true,
   complaint: "",
   running: false,
   healthy: false,
@@ -58,11 +62,22 @@ describe("the safety checks before an etcd restore", () => {
 
   for (const [what, state, says] of [
     ["another minor version of etcd", { version: "3.5.21" }, /3\.4\.23.* node1 .*3\.5/],
+    ["a running restore", { restore: "running" }, /restore/],
     ["too little disk space", { free: 1e8 }, /node1 .*100 MB .* 200 MB/],
     ["no v2 API for the backup's v2 keys", { servesV2: false }, /node1 .*enableV2/],
   ] as const)
     it(`refuse members with ${what}`, async () =>
       assert.match(restoreBlockers(backup, await pair(state)).join(), says));
+
+  it("say if etcd cannot move the revision on, and if the authentication stays on", async () => {
+    const steps = async (state: State, second = state) =>
+      restoreSteps(await pair(state, second)).join();
+    const ON = { hasAuthentication: true };
+    assert.match(await steps({ movesRevision: false }), /3\.4\.30/);
+    assert.doesNotMatch(await steps({}), /3\.4\.30|authentication/);
+    assert.match(await steps({}, ON), /authentication/);
+    assert.doesNotMatch(await steps({ healthy: true }, ON), /authentication/);
+  });
 
   const RUNS = { running: true };
   const HEALTHY = { running: true, healthy: true };

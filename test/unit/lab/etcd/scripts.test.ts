@@ -193,7 +193,7 @@ describe("the backup of an etcd member whose log and snapshots are behind links"
     const { state, run, link, logIn } = member(BACKUP, {});
     link("data/member/wal");
     writeFileSync(join(link("data/member/snap"), "0.snap"), "");
-    assert.equal(run(`WORK=$STATE; copy_log; echo replayed >$WORK/raw/${LOG}`), 0);
+    assert.equal(run(`WORK=$STATE; copy_log $WORK/raw; echo replayed >$WORK/raw/${LOG}`), 0);
     assert.equal(logIn("data"), "all writes");
     assert.deepEqual(readdirSync(join(state, "raw/member/snap")), ["0.snap"]);
   });

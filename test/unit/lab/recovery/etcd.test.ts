@@ -90,6 +90,13 @@ describe("the repairs of an etcd cluster", () => {
       "person",
     ],
     ["a silent member", 3, [SILENT], "", "advice"],
+    [
+      "an unfinished restore",
+      2,
+      ["problem etcd-restoring a", "problem etcd-compact full"],
+      "",
+      "person",
+    ],
   ];
   const clusterOf = (size: number) =>
     ({ name: "etcd", members: Array(size).fill({}), commands: {} }) as unknown as RecordedCluster;
