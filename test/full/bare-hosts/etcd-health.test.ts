@@ -90,8 +90,7 @@ describe("the verdict on an etcd pair in a user's program", function () {
 
   it("removes the members although the database is full", async () => {
     await fill();
-    project().edit({ members: [] });
-    await project().runs(UP);
+    await etcd.remove();
     await project().leavesNothing();
   });
 });

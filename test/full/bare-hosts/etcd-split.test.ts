@@ -162,8 +162,7 @@ describe("three etcd members of which one goes astray", function () {
       "e1",
       "rm -r data; etcdctl snapshot restore /root/snapshot.db --data-dir data 2>&1",
     );
-    project().edit({ members: [] });
-    await project().runs(UP);
+    await etcd.remove();
     for (const vm of VMS)
       assert.equal(await on(vm, "find /var/lib /etc -name 'dockernet-etcd*'"), "");
     await project().leavesNothing();

@@ -1,15 +1,23 @@
 import assert from "node:assert/strict";
+import { runInThisContext } from "node:vm";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { packEtcd } from "../../support/etcd/archive.ts";
 import { unitOf } from "../../support/etcd/onVms.ts";
+import {
+  asClient,
+  authenticationByHand,
+  keepCredentials,
+  nestedPut,
+  writeEtcdProgram,
+} from "../../support/etcd/ownProgram.ts";
 import { assertSameData } from "../../support/etcd/sameData.ts";
 import { blocksOfGuide } from "../../support/guides.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
-import { authorizeKeysScript, makeTeam } from "../../support/hosts/colleague.ts";
+import { makeTeam } from "../../support/hosts/colleague.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP, suggested } from "../../support/hosts/runningShop.ts";
 import {
-  createShop,
+  createProject,
   makeShopOwner,
   type ShopOwner,
   tarballOf,
@@ -23,6 +31,7 @@ const recipe = (text: string): string =>
     blocksOfGuide("operating-etcd.md").find((each) => each.includes(text)) ?? assert.fail(text)
   ).replaceAll(/^(pulumi (up|destroy)|npx dockernet (restore|recover))\b[^#\n]*/gm, "$& --yes ");
 
+const CLIENTS = blocksOfGuide("operating-etcd.md", "ts").join("");
 const BACKUPS = "~/.local/state/dockernet/backups/*/shop/production/etcd";
 const FLAGS = { "quota-backend-bytes": "16777216" };
 
@@ -35,47 +44,30 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
     let owner: ShopOwner;
     let archive: Awaited<ReturnType<typeof packEtcd>> | undefined;
     let keys: string;
-    let clients: string[] = [];
+    let clients: unknown[] = [];
 
     const ask = (name: string, words: string) => hosts().on(name, etcdctl(name, words));
     const keysOn = (name: string) => ask(name, "get --prefix /shop/");
     const isUnchanged = () =>
       conclusivePreview(() => owner.runs("pulumi preview --expect-no-changes"));
 
-    /** Gives the stack `production` the hosts h1 and h2, and any other stack the host h3. */
-    async function writeProgram(): Promise<void> {
-      const logins = hosts().settings.map(({ name, address, hostKey, user }) => [
-        name,
-        { kind: "ssh", sudo: true, connection: { host: address, hostKey, user } },
-      ]);
-      for (const { name } of hosts().settings) {
-        await hosts().on(name, authorizeKeysScript(owner));
-        if (archive) await hosts().copyTo(name, archive.file, "/opt/etcd.tar.gz");
-      }
-      const source = {
-        ...archive,
-        file: undefined,
-        kind: "archive",
-        url: "file:///opt/etcd.tar.gz",
-      };
-      const args = { flags: FLAGS, clients, ...(archive && { enableV2: false, source }) };
-      writeFiles(owner.home, {
-        "shop/index.ts": `import { getStack } from "@pulumi/pulumi";
-          import { EtcdCluster } from "dockernet";
-          const { h1, h2, h3 } = ${JSON.stringify(Object.fromEntries(logins))} as const;
-          new EtcdCluster("etcd", { hosts: getStack() === "production" ? { h1, h2 } : { h3 }, ...${JSON.stringify(args)} });`,
-      });
+    function writeProgram(): Promise<void> {
+      const args = { flags: FLAGS, clients, ...(archive && { enableV2: false }) };
+      return writeEtcdProgram(owner, hosts(), args, archive);
     }
 
     before(async () => {
-      if (kind.includes("3.6")) archive = await packEtcd("3.6", scratchFolder());
+      if (kind.includes("3.6")) {
+        archive = await packEtcd("3.6", scratchFolder());
+        clients = runInThisContext(/clients = (.*) as const/.exec(CLIENTS)?.[1] ?? assert.fail());
+      }
       owner = await makeShopOwner("first", team, hosts(), await tarballOf());
-      await createShop(owner, hosts(), ["dbPassword=unused"]);
+      await createProject(owner, hosts(), ["dbPassword=unused"]);
       await hosts().add();
       await writeProgram();
       await owner.runs(QUICK_UP);
       for (const number of [1, 2, 3]) await ask("h1", `put /shop/${number} value-${number}`);
-      await hosts().on("h1", recipe("auth enable").replaceAll("node1", "h1"));
+      if (!archive) await hosts().on("h1", authenticationByHand("h1"));
       keys = await keysOn("h1");
     });
     after(() => owner?.remove());
@@ -108,7 +100,7 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
 
     // From here on the program has a client, so each restore must close the backup's open v2 API.
     it("restores the backup into another stack in the drill", async () => {
-      clients = ["shop"];
+      if (!archive) clients = ["shop"];
       await writeProgram();
       const [drill = "", end = ""] = recipe("stack init drill").split(/^#.*\n/m);
       await owner.runs(drill);
@@ -122,7 +114,10 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
       await writeProgram();
       await owner.runs(recipe("pulumi up\nnpx dockernet restore\n"));
       assert.deepEqual([await keysOn("h1"), await keysOn("h2")], [keys, keys]);
-      assert.match(await ask("h2", "role get shop"), /\/shop\//);
+      await keepCredentials(owner, hosts());
+      assert.equal(await hosts().on("h1", asClient("shop", "get --prefix /shop/")), keys);
+      await assert.rejects(hosts().on("h1", asClient("shop", "get /other")), /permission denied/);
+      if (archive) assert.equal(await hosts().on("h1", nestedPut("shop", "/other")), "7");
       await isUnchanged();
     });
 

@@ -9,6 +9,7 @@ import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { eventually, naming } from "../../support/assertions.ts";
+import { authenticationByHand } from "../../support/etcd/ownProgram.ts";
 import { assertSameData } from "../../support/etcd/sameData.ts";
 import { blocksOfGuide } from "../../support/guides.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
@@ -136,7 +137,7 @@ describe("the compaction, metrics and clients of an etcd cluster below an overla
 
   it("limits the guide's container to its prefix, in the v3 API, the gateway and the v2 API", async () => {
     assert.equal(await asShop(curl("/v2/members/1", "--request DELETE")), "401");
-    await on(1, recipe("sh", "auth enable"));
+    await on(1, authenticationByHand("node1"));
     const etcdctl = (words: string) => asShop(`etcdctl ${TLS} --endpoints $ETCD_URLS ${words}`);
     assert.equal(await etcdctl("put /shop/key 1"), "OK");
     for (const words of ["put /other 1", "del dockernet/token", "member remove 1"])
@@ -204,7 +205,9 @@ describe("the compaction, metrics and clients of an etcd cluster below an overla
     await assertSameData(NODES, on);
   });
 
-  it("keeps closing the v2 API after the last client is removed", async () => {
+  it("keeps closing the v2 API after the last client is revoked by hand, and removed", async () => {
+    await assert.rejects(preview({ clients: [] }), naming("shop", "user delete"));
+    await asMember("user delete shop");
     await up({ clients: [] });
     await on(1, `${OWN}; ${curl("/v2/auth/enable", "--request DELETE")}`);
     await up();

@@ -11,7 +11,6 @@ import type { EtcdSettings } from "../../../components/etcd/EtcdMember.ts";
 import { HostScript } from "../../../components/host/HostScript.ts";
 import { SshKey } from "../../../components/host/SshKey.ts";
 import { ServiceImage } from "../../../components/image/ServiceImage.ts";
-import { markProgramAsLab } from "../../../components/internal/pulumi/commandLines.ts";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { BridgeNetwork } from "../../../components/network/BridgeNetwork.ts";
@@ -498,51 +497,40 @@ describe("an overlay network on Docker engines that use an etcd cluster as their
 
     /** Renews the certificates by a clock that is behind, so that they expire in `leftSec`. */
     const upWithOldCertificates = (options: Options, leftSec: number) =>
-      withShiftedDate(stack, leftSec - 365 * DAY_SEC, () => up(options));
-    const RENEWAL_ADVICE = /Fix: .*\brotation\b/;
+      withShiftedDate(stack, leftSec - 3650 * DAY_SEC, () => up(options));
     const rotated = (rotation: string): Options => ({ until: "network", tls: true, rotation });
-    const previewed = async (options: Options) =>
-      (await stack.preview({ program: program(options) })).stdout;
 
-    it("warns in a preview and in up of certificates that expire in ten days, unless the update renews them", async () => {
-      assert.doesNotMatch(await previewed(rotated("2")), RENEWAL_ADVICE);
-      await upWithOldCertificates(rotated("old"), 10.5 * DAY_SEC);
-      assert.match(await previewed(rotated("old")), RENEWAL_ADVICE);
-      const { stdout } = await up(rotated("old"));
-      assert.match(stdout, RENEWAL_ADVICE);
-      assert.match(stdout, /\b10 days/);
-      const asLab: PulumiFn = () => {
-        markProgramAsLab();
-        return program(rotated("old"))();
-      };
-      assert.match((await stack.preview({ program: asLab })).stdout, /rotation.*dockernet:etcd/);
-      for (const renewing of [rotated("new"), { ...rotated("old"), certificateDays: 400 }])
-        assert.doesNotMatch(await previewed(renewing), RENEWAL_ADVICE);
+    it("renews certificates in the last third of their life, but not in an inline program's plan", async () => {
+      const old = await upWithOldCertificates(rotated("old"), 1_000 * DAY_SEC);
+      const planned = { program: program(rotated("old")), plan: join(work, "plan.json") };
+      await unchanged({ stack }, planned);
+      const { values } = await up(rotated("old"));
+      assert.notEqual(values.clientCertificate, old.values.clientCertificate);
+      assert.equal(values.caCertificate, old.values.caCertificate);
     });
 
-    for (const [state, command] of [
-      ["still run", "true"],
+    for (const [state, command, label] of [
+      ["still run", "true", "expired"],
       [
         "have restarted, and have no quorum",
         "systemctl restart --no-block dockernet-etcd-$(hostname)",
+        "2",
       ],
     ] as const) {
       it(`renews expired certificates and keeps the data, if the members ${state}`, async () => {
-        const { values } = await upWithOldCertificates(rotated("expired"), EXPIRES_SEC);
+        const { values } = await upWithOldCertificates(rotated(label), EXPIRES_SEC);
         const { validTo } = new X509Certificate(values.clientCertificate);
         await setTimeout(Date.parse(validTo) + 2_000 - Date.now());
         assert.match(await curl(...ca, ...own), /expired/);
         await both("sh", "-c", command);
-        assert.match(await previewed(rotated("expired")), RENEWAL_ADVICE);
 
-        const renewed = await up(rotated("2"));
-        assert.doesNotMatch(renewed.stdout, RENEWAL_ADVICE);
+        await up(rotated(label));
         assert.equal(await curl(...ca, ...own), "yes");
         assert.deepEqual(
           await both("docker", "network", "inspect", "--format", "{{.Id}}", "demo"),
           Array(2).fill(values.networkId),
         );
-        await unchanged({ stack }, { program: program(rotated("2")) });
+        await unchanged({ stack }, { program: program(rotated(label)) });
       });
     }
 

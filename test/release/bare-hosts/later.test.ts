@@ -113,10 +113,10 @@ describe("the life cycle of the overlay lab on two Debian 13 hosts with an MTU o
 
     const file = join(scratchFolder(), "etcd.tar");
     const backup = await labCommand(lab(), "backup", file);
-    assert.equal(backup.code, 0, backup.stderr);
+    assert.equal(backup.code, 1, backup.stderr);
     const keys = await listOf((await readBackup(file)).keys());
     assert.ok(keys.map(readableKey).includes('"kept"'));
-    assert.match(backup.stdout, /may be behind/);
+    assert.match(backup.stderr, /doubtful/);
     const told = {
       backup: backup.stdout,
       doctor: JSON.stringify(await pair.problems()),

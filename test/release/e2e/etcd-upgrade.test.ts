@@ -217,7 +217,7 @@ describe("Debian 13's etcd", function () {
     await node?.remove();
   });
 
-  it("upgrades to 3.6 only by way of 3.5.26 or later, and keeps its keys", async () => {
+  it("upgrades to 3.6 only by way of 3.5.32 or later, and keeps its keys", async () => {
     const packed = await Promise.all(
       (["3.5", "3.6"] as const).map((minor) => packEtcd(minor, work)),
     );

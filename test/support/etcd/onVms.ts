@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { eventually } from "../assertions.ts";
 import type { Release } from "../hosts/bareHosts.ts";
 import { etcdctl } from "../hosts/freshPair.ts";
+import { offerIn } from "../stacks/losses.ts";
 import { vmProjectOfSuite } from "../vms/project.ts";
 import { assertSameData } from "./sameData.ts";
 
@@ -75,6 +76,13 @@ export function etcdOnVms(vms: readonly string[], etcdOn: Release) {
       await project().runs(UP);
       await assertHealthy();
       return printed;
+    },
+    /** Takes the cluster out of the program, and accepts the loss of the keys. */
+    async remove() {
+      project().edit({ members: [] });
+      const refusal = await project().refusal(UP);
+      const offer = offerIn(refusal) ?? assert.fail(refusal);
+      await project().runs(`pulumi config set --plaintext dockernet:discardData ${offer}; ${UP}`);
     },
     /** Sets the flag that a refusal suggests. */
     followFlag(refusal: string, flag: string) {

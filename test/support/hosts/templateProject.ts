@@ -70,7 +70,7 @@ export const privateAddressAnswers = ({ settings }: BareHosts): string[] =>
  * Creates the project `shop` with a stack from the package's `template-hosts`.
  * `answers` are further answers to the template's prompts, as `KEY=VALUE`.
  */
-export async function createShop(
+export async function createProject(
   owner: ShopOwner,
   hosts: BareHosts,
   answers: readonly string[],
@@ -81,14 +81,22 @@ export async function createShop(
     `node${index + 1}HostKey=${hostKey}`,
   ]);
   const options = [...logins, "user=admin", ...answers].map((each) => `--config ${quote(each)}`);
+  await owner.runs(`tar -xf ../dockernet.tgz -C ..
+    pulumi new ~/package/template-hosts --yes --name shop --stack ${stack} ${options.join(" ")}
+    npm install ../dockernet.tgz ${PEERS.join(" ")}`);
+}
+
+/** Like {@link createProject}, and builds the images that the template's application needs. */
+export async function createShop(...args: Parameters<typeof createProject>): Promise<void> {
+  const [owner, hosts] = args;
   // The hosts cannot reach Docker Hub, so .env names images of the test's registry.
   const { nginx } = hosts.registry.hostImages;
   const debian = hosts.registry.add("python", await buildTestImage("python"));
   const postgres = hosts.registry.add("postgres", await buildTestImage("postgres"));
-  await owner.runs(`tar -xf ../dockernet.tgz -C ..
-    pulumi new ~/package/template-hosts --yes --name shop --stack ${stack} ${options.join(" ")}
-    npm install ../dockernet.tgz ${PEERS.join(" ")}
-    printf '%s\\n' NGINX_IMAGE=${nginx} DEBIAN_IMAGE=${debian} POSTGRES_IMAGE=${postgres} >.env`);
+  await createProject(...args);
+  await owner.runs(
+    `printf '%s\\n' NGINX_IMAGE=${nginx} DEBIAN_IMAGE=${debian} POSTGRES_IMAGE=${postgres} >.env`,
+  );
 }
 
 /** Returns the command with which a refusal offers to accept clear traffic. */
