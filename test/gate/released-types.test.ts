@@ -11,7 +11,7 @@ const REPORT = "docs/reference/api.txt";
 const reportAt = (commit: string) => run("git", ["show", `${commit}:${REPORT}`], { cwd: PROJECT });
 
 /** The changelog's changes to the types of the newest release. Empty this list at each release. */
-const ANNOUNCED: string[] = [];
+const ANNOUNCED: string[] = ["read EtcdClusterArgs.clients", "read EtcdOfHostsArgs.clients"];
 
 const CHANGES = [
   ["interface A { a: string }", "interface A { a: string; b?: 1 }", []],
