@@ -196,6 +196,13 @@ describe("the compaction, metrics and clients of an etcd cluster below an overla
     await assertSameData(NODES, on);
   });
 
+  it("only warns of one silent member of three", async () => {
+    const signal = (name: string) => on(3, `systemctl kill --signal ${name} dockernet-etcd-node3`);
+    await signal("STOP");
+    const { stdout } = await stack.up({ program: program() }).finally(() => signal("CONT"));
+    assert.match(stdout, /warning: .*node3/);
+  });
+
   it("continues from one member with these arguments, and keeps the v2 API closed", async () => {
     await on(2, "systemctl stop dockernet-etcd-node2");
     await on(3, "systemctl stop dockernet-etcd-node3");
