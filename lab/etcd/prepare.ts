@@ -29,7 +29,7 @@ const MOST_REVISIONS_PER_MS = 10;
  * Returns a revision that no client has seen. A fixed step from the backup's revision would repeat
  * the revisions after an earlier restore, which a lost cluster can no longer tell.
  */
-export const unseenRevision = (now: Date): number => now.getTime() * MOST_REVISIONS_PER_MS;
+const unseenRevision = (now: Date): number => now.getTime() * MOST_REVISIONS_PER_MS;
 
 const WITHOUT_AUTHENTICATION = "the backup is from before the authentication, which stays on";
 const NOTES: Readonly<Record<string, string>> = {

@@ -2,7 +2,8 @@
 # Reads and changes the users and roles of etcd's v3 API, at cluster_urls (cluster.sh). Each user
 # that dockernet manages has a role of its own, which has the user's prefixes and marks the user.
 #
-# A CHANGE is one line: the name of the user that it concerns, and then the words for etcdctl.
+# A CHANGE is one line: the name of the user that the change concerns, or "-", and then the words
+# for etcdctl. The words may also be `grant` or `revoke`, a role and a permission.
 #
 # Variable:
 #   ACCESS  the declared rights, in these lines:
@@ -139,13 +140,15 @@ list_role_changes() {
 # Prints the CHANGEs that give another cluster all users and roles of this cluster, without
 # passwords, which etcd does not tell.
 list_copying_changes() {
-  local names name roles role permissions
+  local names name roles role permissions permission
   names=$(ask_auth role list) || return
   for name in $names; do
     [ "$name" != root ] || continue
     permissions=$(list_permissions "$name") || return
     echo "- role add $name"
-    [ -z "$permissions" ] || echo "$permissions" | while read -r role; do echo "- grant $name $role"; done
+    echo "$permissions" | while read -r permission; do
+      [ -z "$permission" ] || echo "- grant $name $permission"
+    done
   done
   names=$(ask_auth user list) || return
   for name in $names; do
