@@ -26,9 +26,9 @@ jobs:
           pulumi-version: latest
       - run: >-
           sudo env "PATH=$PATH" npm test --
-          test/full/integration/sdk-range.test.ts
-          test/full/bare-hosts/replaced-vm.test.ts
-          test/full/e2e/practice-node.test.ts
+          test/full/engine/sdk-range.test.ts
+          test/full/cloud-vms/replaced-vm.test.ts
+          test/full/practice-nodes/practice-node.test.ts
       - if: failure() || cancelled()
         uses: ./.github/actions/upload-logs
         with:

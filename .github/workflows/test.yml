@@ -70,7 +70,7 @@ jobs:
           sudo env "PATH=$PATH" npm start
           sudo env "PATH=$PATH" npx pulumi destroy --yes --stack practice
       - name: Run programs that use the npm package
-        run: sudo env "PATH=$PATH" npm test -- --serial test/gate/package.test.ts test/full/integration/reference-examples.test.ts test/full/integration/options.test.ts
+        run: sudo env "PATH=$PATH" npm test -- --serial test/gate/package.test.ts test/full/engine/reference-examples.test.ts test/full/engine/options.test.ts
       - if: failure() || cancelled()
         uses: ./.github/actions/upload-logs
         with:

@@ -36,9 +36,9 @@ type Selection = z.infer<typeof Selection>;
 /** Extra tools to install, each with a pattern for the test files or stages that need them. */
 const TOOLS: readonly (readonly [RegExp, readonly Tool[]])[] = [
   [/^lint$/, ["shellcheck", "shfmt"]],
-  [/integration\/podman/, ["podman", "catatonit"]],
-  [/e2e\/graph-page/, ["chromium"]],
-  [/e2e\/practice-vm|\/vms\//, VM_TOOLS],
+  [/engine\/podman/, ["podman", "catatonit"]],
+  [/engine\/graph-page/, ["chromium"]],
+  [/practice-nodes\/practice-vm|\/vms\//, VM_TOOLS],
 ];
 
 await main(async () => {

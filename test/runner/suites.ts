@@ -27,15 +27,15 @@ const needsHistory = () =>
  * run on this machine, or undefined if it can.
  */
 const NEEDS: Readonly<Record<string, () => string | undefined>> = {
-  "test/release/integration/python.test.ts": () =>
+  "test/release/engine/python.test.ts": () =>
     which("go") ? undefined : "no Go, with which the toolchain for Python is built",
   "test/gate/explain.test.ts": needsWorld,
-  "test/full/integration/explain-labs.test.ts": needsWorld,
-  "test/full/integration/explain-package.test.ts": needsWorld,
-  "test/full/integration/more-explain.test.ts": needsWorld,
-  "test/full/integration/online.test.ts": needsWorld,
-  "test/full/integration/world.test.ts": needsWorld,
-  "test/full/bare-hosts/template-upgrade.test.ts": needsHistory,
+  "test/full/own-world/explain-labs.test.ts": needsWorld,
+  "test/full/own-world/explain-package.test.ts": needsWorld,
+  "test/full/own-world/explain-causes.test.ts": needsWorld,
+  "test/full/own-world/online.test.ts": needsWorld,
+  "test/full/own-world/world.test.ts": needsWorld,
+  "test/full/own-project/template-upgrade.test.ts": needsHistory,
   "test/full/released/newest.test.ts": needsHistory,
   "test/release/released/older.test.ts": needsHistory,
 };

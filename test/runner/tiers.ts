@@ -10,19 +10,33 @@ export const SHARED_ENVIRONMENT_FOLDERS = [
   "own-hosts",
 ];
 
+/** The other folders, apart from `engine`. test/README.md describes their fixtures. */
+const OWN_FIXTURE_FOLDERS = [
+  "own-world",
+  "practice-nodes",
+  "bare-hosts",
+  "own-project",
+  "cloud-vms",
+  "released",
+  "fresh",
+  "faults",
+  "interruptions",
+  "vms",
+];
+
 /**
- * The test file patterns of each stage, across all tiers. A stage can be run by name, as in
- * `npm test -- faults`.
+ * The test file patterns of each stage. The name of a folder is a stage with that folder's files of
+ * all tiers, as in `npm test -- swarm`.
  */
 export const STAGE_FILE_PATTERNS: Readonly<Record<string, readonly string[]>> = {
   unit: ["test/unit/**/*.test.ts"],
-  integration: ["test/gate/*.test.ts", "test/*/{integration,single-host}/*.test.ts"],
-  e2e: ["test/*/{e2e,overlay,all-labs,swarm,own-hosts,bare-hosts}/*.test.ts"],
-  released: ["test/*/released/*.test.ts"],
-  fresh: ["test/*/fresh/*.test.ts"],
-  faults: ["test/*/faults/*.test.ts"],
-  interruptions: ["test/*/interruptions/*.test.ts"],
-  vms: ["test/*/vms/*.test.ts"],
+  engine: ["test/gate/*.test.ts", "test/{full,release}/engine/*.test.ts"],
+  ...Object.fromEntries(
+    [...SHARED_ENVIRONMENT_FOLDERS, ...OWN_FIXTURE_FOLDERS].map((folder) => [
+      folder,
+      [`test/{gate,full,release}/${folder}/*.test.ts`],
+    ]),
+  ),
 };
 
 const QUICK = ["lint", "types", "unit"];

@@ -122,7 +122,7 @@ async function buildImage(): Promise<string> {
 /**
  * Lists the test machine's Pulumi CLI and providers, official or stand-ins, each with its
  * destination in a home folder. Copying the toolchain keeps this test down to minutes;
- * test/full/integration/online.test.ts covers the download.
+ * test/full/own-world/online.test.ts covers the download.
  */
 async function toolchainFiles(): Promise<(readonly [from: string, to: string])[]> {
   const cli = (await presentCli()) ?? assert.fail("there is no CLI");

@@ -30,7 +30,7 @@ export const FAILING_INSPECT =
 
 /**
  * Defines the tests that a container keeps its data and changes only as the preview announced, in
- * the cases where the way to the engine matters. test/full/integration/container-steps.test.ts has
+ * the cases where the way to the engine matters. test/full/engine/container-steps.test.ts has
  * the other cases.
  */
 export function describeSteps(place: EngineKind): void {

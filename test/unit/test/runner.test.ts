@@ -80,7 +80,7 @@ describe("the test runner's scheduling", () => {
       "types",
       "test/unit/test/runner.test.ts",
       "providers",
-      "test/release/integration/python.test.ts",
+      "test/release/engine/python.test.ts",
       "test/release/faults/swarm.test.ts",
       "test/release/fresh/fresh.test.ts",
       "test/release/vms/swarm.test.ts",

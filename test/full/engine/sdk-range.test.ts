@@ -25,15 +25,15 @@ const LIBRARIES = Object.keys(manifest.dependencies).map(
 const TESTS = {
   "test/unit/components/internal/pulumi/sdk.test.ts": [""],
   "test/gate/container-data.test.ts": ["saved plan", "cannot be made"],
-  "test/full/integration/container-steps.test.ts": [
+  "test/full/engine/container-steps.test.ts": [
     "as an output",
     "an alias",
     "ignores it",
     "five times",
     "after a restart",
   ],
-  "test/full/integration/container-running.test.ts": ["continue-on-error"],
-  "test/full/integration/container-providers.test.ts": ["registryAuth", "not known"],
+  "test/full/engine/container-running.test.ts": ["continue-on-error"],
+  "test/full/engine/container-providers.test.ts": ["registryAuth", "not known"],
 };
 
 /** `lacks` has phrases from the titles of the tests that need a newer SDK. */
