@@ -2,8 +2,9 @@ import { BUILDS } from "../../index.ts";
 import { buildLabs } from "../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../stacks/settings/config.ts";
 import { fitToState } from "../../stacks/settings/fitToState.ts";
+import { recordResources, settled } from "../support/stacks/registered.ts";
+import { recordRequests } from "../support/stacks/requests.ts";
 import { withoutStackTraces } from "../support/stackTraces.ts";
-import { recordRequests, recordResources, settled } from "./mocks.ts";
 import { COMPATIBLE_LABS } from "./together.ts";
 
 /** Settings that enable all the labs that can be built together in one environment. */

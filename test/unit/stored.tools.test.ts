@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { writeProject } from "../support/compose/projects.ts";
+import type { Request } from "../support/stacks/requests.ts";
 import { ALL_LABS, buildWithMocks } from "./built.ts";
-import type { Request } from "./mocks.ts";
 
 const SHOP = {
   services: {

@@ -20,7 +20,7 @@ import {
   recordResources,
   resolved,
   textOf,
-} from "../../unit/mocks.ts";
+} from "../../support/stacks/registered.ts";
 
 const EXAMPLE = join(PROJECT, "examples/hcloud");
 const SERVER = "hcloud:index/server:Server";

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { hash } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
 import { healthProbe } from "../../../components/container/args/healthProbes.ts";
@@ -11,7 +12,13 @@ import { MacvlanNetwork } from "../../../components/network/MacvlanNetwork.ts";
 import { NetworkNamespace } from "../../../components/network/NetworkNamespace.ts";
 import { VethPair } from "../../../components/network/VethPair.ts";
 import { EndpointRelease } from "../../../components/overlay/EndpointRelease.ts";
-import { inputsOf, type Registered, recordResources, resolved, settled } from "../mocks.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  resolved,
+  settled,
+} from "../../support/stacks/registered.ts";
 
 const COMMAND = "command:local:Command";
 const LOCAL = { kind: "local" } as const;
@@ -106,7 +113,7 @@ describe("components", () => {
 
   it("ServiceImage pulls an image by reference, and keeps the image when the stack is destroyed", async () => {
     const image = new ServiceImage("redis", { source: { reference: "redis:7@sha256:abc" } });
-    assert.equal(await resolved(image.imageId), "sha256:redis");
+    assert.equal(await resolved(image.imageId), `sha256:${hash("sha256", "redis")}`);
     assert.deepEqual(inputsOf(seen, IMAGE, "redis"), {
       name: "redis:7@sha256:abc",
       keepLocally: true,
@@ -150,7 +157,7 @@ describe("components", () => {
       "web-id",
       "web",
       "nginx",
-      "172.30.5.2",
+      "172.30.0.2",
     ]);
     assert.deepEqual(inputsOf(seen, CONTAINER, "web"), {
       name: "web",

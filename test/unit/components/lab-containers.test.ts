@@ -6,7 +6,13 @@ import { interfaceName } from "../../../components/internal/util/identity.ts";
 import { AddressReservation } from "../../../components/network/AddressReservation.ts";
 import { OutsideHost } from "../../../components/network/OutsideHost.ts";
 import { privateRange } from "../../../lab/hosts/addresses.ts";
-import { inputsOf, type Registered, recordResources, resolved, settled } from "../mocks.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  resolved,
+  settled,
+} from "../../support/stacks/registered.ts";
 
 const COMMAND = "command:local:Command";
 const CONTAINER = "docker:index/container:Container";

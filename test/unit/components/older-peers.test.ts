@@ -8,8 +8,14 @@ import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb.j
 import { Container } from "../../../components/container/Container.ts";
 import { RemoteEngine } from "../../../components/host/RemoteEngine.ts";
 import { ServiceImage } from "../../../components/image/ServiceImage.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  settled,
+} from "../../support/stacks/registered.ts";
+import { recordRequests } from "../../support/stacks/requests.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { inputsOf, type Registered, recordRequests, recordResources, settled } from "../mocks.ts";
 
 const require = createRequire(import.meta.url);
 

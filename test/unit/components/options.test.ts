@@ -15,13 +15,11 @@ import { NetworkNamespace } from "../../../components/network/NetworkNamespace.t
 import { VethPair } from "../../../components/network/VethPair.ts";
 import {
   type Registered,
-  type Request,
-  recordRequests,
   recordResources,
-  requestOf,
   resolved,
   settled,
-} from "../mocks.ts";
+} from "../../support/stacks/registered.ts";
+import { type Request, recordRequests, requestOf } from "../../support/stacks/requests.ts";
 
 const LABELS = { "dockernet.stack": "practice" };
 const SCRIPT = new URL("../../support/hosts/file.sh", import.meta.url);

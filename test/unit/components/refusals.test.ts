@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readCertificates } from "../../../components/etcd/certificates/certificateText.ts";
+import { withVerbs } from "../../../components/host/script/verbs.ts";
 import * as components from "../../../components/index.ts";
-import { issuedCertificates, recordResources, settled } from "../mocks.ts";
+import { assignments, readScript } from "../../../components/internal/shell/scriptText.ts";
+import { recordResources, settled } from "../../support/stacks/registered.ts";
 
 const host = {
   kind: "ssh",
@@ -37,7 +40,14 @@ const secret = { name: "token", content: "b" };
 const network = { networkName: "n", subnet: "172.30.5.0/24" };
 const volume = { name: "rows", path: "/data" };
 const inSwarm = { manager: host, clusterId: "c1" };
-const { ca, client, members: issued } = readCertificates(issuedCertificates());
+/** Returns real certificates, because components check that each certificate matches its key. */
+function issueCertificates() {
+  const script = new URL("../../../components/etcd/certificates/certificates.sh", import.meta.url);
+  const variables = { MEMBERS: "NAME 127.0.0.1", ROTATION: "", DAYS: "1", TOKEN: "t" };
+  const input = `${assignments(variables)}\n${withVerbs(readScript(script))}`;
+  return readCertificates(execFileSync("sh", ["-s", "--", "up"], { input, encoding: "utf8" }));
+}
+const { ca, client, members: issued } = issueCertificates();
 const credentials = {
   caCertificate: ca,
   clientCertificate: client.certificate,

@@ -10,8 +10,14 @@ import { parseSettingsFile } from "../../../lab/operate/state/settingsFile.ts";
 import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { HOST_KEY } from "../../support/hosts/hostKey.ts";
+import {
+  type Registered,
+  recordResources,
+  refusalOf,
+  resolved,
+  settled,
+} from "../../support/stacks/registered.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { type Registered, recordResources, refusalOf, resolved, settled } from "../mocks.ts";
 
 const host = { kind: "local" } as const;
 const IDENTITY = { project: "dockernet", stack: "mine" };

@@ -8,9 +8,10 @@ import { mocks } from "../../../components/provider/mocks.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
 import { README_PROGRAM } from "../../support/guides.ts";
+import { inputsOf, type Registered, resolved } from "../../support/stacks/registered.ts";
+import { recordRequests, requestOf } from "../../support/stacks/requests.ts";
 import { withoutStackTraces } from "../../support/stackTraces.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { inputsOf, type Registered, recordRequests, requestOf, resolved } from "../mocks.ts";
 
 const CONTAINER = "docker:index/container:Container";
 const PROVIDER = "pulumi:providers:docker";

@@ -12,12 +12,18 @@ import { PROJECT } from "../../../toolchain/environment.ts";
 import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
 import { decryptedResources } from "../../support/released/decrypted.ts";
 import { vmsRecording } from "../../support/released/stored.ts";
+import {
+  type Registered,
+  recordResources,
+  resolved,
+  settled,
+} from "../../support/stacks/registered.ts";
+import { recordState } from "../../support/stacks/requests.ts";
 import { withoutStackTraces } from "../../support/stackTraces.ts";
 import type { Plan } from "../../support/vms/program.ts";
 import { ALL_PARTS, composeFileOf, ETCD_VMS, SWARM_VMS } from "../../support/vms/project.ts";
 import { harmOfUnrelated, harmToOtherVms, takenAlong } from "../../support/vms/takenAlong.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { type Registered, recordResources, recordState, resolved, settled } from "../mocks.ts";
 
 const VMS = [...ETCD_VMS, ...SWARM_VMS];
 const PLAN: Plan = {
@@ -36,10 +42,8 @@ const PLAN: Plan = {
 };
 
 function outputsOf({ name, inputs }: Registered) {
-  if (name.startsWith("vm-"))
-    return { networkDatas: [{ ipAddress: inputs.networksAdvanced[0].ipv4Address }] };
-  const node = "<dockernet:1>\ncluster c1\ntoken SWMTKN-1-abc-def\nnode n1\n</dockernet:1>";
-  return /^swarm-s\d@/.test(name) ? { stdout: node } : undefined;
+  if (!name.startsWith("vm-")) return undefined;
+  return { networkDatas: [{ ipAddress: inputs.networksAdvanced[0].ipv4Address }] };
 }
 
 /** Runs the program with its own VMs under Pulumi's mocks, and returns the state to be expected. */

@@ -11,9 +11,9 @@ import { fitToState } from "../../../stacks/settings/fitToState.ts";
 import { naming } from "../../support/assertions.ts";
 import { writeProject } from "../../support/compose/projects.ts";
 import { HOST_KEY as hostKey } from "../../support/hosts/hostKey.ts";
+import { inputsOf, textOf } from "../../support/stacks/registered.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
-import { inputsOf, textOf } from "../mocks.ts";
 
 const image = "example/web";
 const SHOP = {

@@ -6,9 +6,14 @@ import { buildLabs } from "../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { naming } from "../../support/assertions.ts";
 import { HOST_KEY } from "../../support/hosts/hostKey.ts";
+import {
+  type Registered,
+  recordResources,
+  settled,
+  textOf,
+} from "../../support/stacks/registered.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
-import { type Registered, recordResources, settled, textOf } from "../mocks.ts";
 
 const MEMBERS = ["dockernet-prod-node1", "dockernet-prod-node2"];
 

@@ -6,8 +6,8 @@ import { settingPaths } from "../../../stacks/settings/config.ts";
 import { unusedSettings } from "../../../stacks/settings/unused.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { naming } from "../../support/assertions.ts";
+import { textOf } from "../../support/stacks/registered.ts";
 import { buildWithMocks } from "../built.ts";
-import { textOf } from "../mocks.ts";
 
 const PAGE = readFileSync(join(PROJECT, "docs/guides/operating-etcd.md"), "utf8");
 

@@ -7,7 +7,7 @@ import { createSharedResources } from "../../../stacks/environment/shared.ts";
 import { parseConfig } from "../../../stacks/settings/config.ts";
 import { joinParts } from "../../../stacks/topology/topology.ts";
 import { naming } from "../../support/assertions.ts";
-import { recordResources, settled } from "../mocks.ts";
+import { recordResources, settled } from "../../support/stacks/registered.ts";
 
 describe("a lab's container with a second network", () => {
   it("appears on both networks in the topology", async () => {

@@ -23,9 +23,9 @@ import { naming } from "../../support/assertions.ts";
 import { HOST_KEY as hostKey } from "../../support/hosts/hostKey.ts";
 import { RELEASES } from "../../support/released/releases.ts";
 import { readStored } from "../../support/released/stored.ts";
+import { requestOf } from "../../support/stacks/requests.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 import { buildWithMocks } from "../built.ts";
-import { requestOf } from "../mocks.ts";
 
 describe("placing labs on the user's hosts", () => {
   const keyFile = join(scratchFolder(), "key");

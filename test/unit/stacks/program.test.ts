@@ -9,15 +9,15 @@ import { parseConfig } from "../../../stacks/settings/config.ts";
 import { readConfig } from "../../../stacks/settings/readConfig.ts";
 import { reservationsOn } from "../../../stacks/settings/reservations.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { ALL_LABS, buildWithMocks } from "../built.ts";
 import {
   type Registered,
-  type Request,
   recordResources,
   resolved,
   settled,
   textOf,
-} from "../mocks.ts";
+} from "../../support/stacks/registered.ts";
+import type { Request } from "../../support/stacks/requests.ts";
+import { ALL_LABS, buildWithMocks } from "../built.ts";
 import { COMPATIBLE_LABS } from "../together.ts";
 
 const BASICS = { project: "dockernet", stack: "basics" };

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { Topology } from "../../../stacks/topology/topology.ts";
 import { HOST_KEY } from "../../support/hosts/hostKey.ts";
+import type { Registered } from "../../support/stacks/registered.ts";
 import { ALL_LABS_WITH_NODE_NAMESPACES, buildWithMocks } from "../built.ts";
-import type { Registered } from "../mocks.ts";
 import { COMPATIBLE_LABS } from "../together.ts";
 
 const everything = () => buildWithMocks("basics", ALL_LABS_WITH_NODE_NAMESPACES);

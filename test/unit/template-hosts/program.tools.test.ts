@@ -9,8 +9,14 @@ import { nameIn } from "../../../components/internal/util/urn.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { composeCommand, writeFiles } from "../../support/compose/projects.ts";
 import { readStored, templateRecording } from "../../support/released/stored.ts";
+import {
+  inputsOf,
+  recordResources,
+  resolved,
+  settled,
+  textOf,
+} from "../../support/stacks/registered.ts";
 import { scratchFolder } from "../../support/workshop.ts";
-import { inputsOf, recordResources, resolved, settled, textOf } from "../mocks.ts";
 
 const REMOTE = "command:remote:Command";
 const FOLDER = join(PROJECT, "template-hosts");

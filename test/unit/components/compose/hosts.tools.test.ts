@@ -11,7 +11,13 @@ import { ComposeProject, type SshHost } from "../../../../components/index.ts";
 import { naming } from "../../../support/assertions.ts";
 import { composeCommand, writeProject } from "../../../support/compose/projects.ts";
 import { planOf } from "../../../support/compose/simulated.ts";
-import { inputsOf, recordResources, resolved, settled, textOf } from "../../mocks.ts";
+import {
+  inputsOf,
+  recordResources,
+  resolved,
+  settled,
+  textOf,
+} from "../../../support/stacks/registered.ts";
 
 const image = "example/web";
 const hostAt = (address: string): SshHost => ({

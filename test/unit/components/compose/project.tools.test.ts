@@ -30,8 +30,14 @@ import {
 } from "../../../support/compose/projects.ts";
 import { planOf } from "../../../support/compose/simulated.ts";
 import { HOST_KEY } from "../../../support/hosts/hostKey.ts";
+import {
+  inputsOf,
+  recordResources,
+  resolved,
+  settled,
+  textOf,
+} from "../../../support/stacks/registered.ts";
 import { fakeProgramsOnPath } from "../../fakes.ts";
-import { inputsOf, recordResources, resolved, settled, textOf } from "../../mocks.ts";
 
 const CONTAINER = "docker:index/container:Container";
 const image = "example/web";

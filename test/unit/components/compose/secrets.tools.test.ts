@@ -2,7 +2,13 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { ComposeProject, Container } from "../../../../components/index.ts";
 import { writeProject } from "../../../support/compose/projects.ts";
-import { inputsOf, type Registered, recordResources, resolved, settled } from "../../mocks.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  resolved,
+  settled,
+} from "../../../support/stacks/registered.ts";
 
 const PASSWORD = "correct-horse";
 const image = "example/web";

@@ -11,7 +11,13 @@ import { adviceOnArguments } from "../../../../components/container/watch/advice
 import { startReport } from "../../../../components/container/watch/report.ts";
 import { timeLimitSec } from "../../../../components/container/watch/wait.ts";
 import { messageOf, naming } from "../../../support/assertions.ts";
-import { inputsOf, type Registered, recordResources, refusalOf, resolved } from "../../mocks.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  refusalOf,
+  resolved,
+} from "../../../support/stacks/registered.ts";
 
 describe("Container's argument handling", () => {
   let seen: Registered[];

@@ -22,7 +22,7 @@ import {
   resolved,
   settled,
   textOf,
-} from "../../mocks.ts";
+} from "../../../support/stacks/registered.ts";
 
 const REMOTE = "command:remote:Command";
 const LOCAL = "command:local:Command";
@@ -139,11 +139,10 @@ describe("etcd, engines with a cluster store, and overlay networks", () => {
     const initial =
       "docker-node1=https://192.168.174.141:2380,docker-node2=https://192.168.174.142:2380";
     assert.deepEqual(inputsOf(seen, LOCAL, "etcd-creation").triggers, ["etcd-cluster"]);
-    assert.deepEqual(inputsOf(seen, REMOTE, "etcd-docker-node2").triggers, [
-      "192.168.174.142",
-      "docker-node2",
-      "etcd-cluster-0123456789ab",
-    ]);
+    const triggersOf = (member: string) => inputsOf(seen, REMOTE, member).triggers as string[];
+    const [, , token = ""] = triggersOf("etcd-docker-node1");
+    assert.match(token, /^etcd-cluster-[0-9a-f]{12}$/);
+    assert.deepEqual(triggersOf("etcd-docker-node2"), ["192.168.174.142", "docker-node2", token]);
     const second = scriptOf("etcd-docker-node2");
     assert.match(second, new RegExp(`^MEMBERS='${initial}'$`, "m"));
     assert.match(

@@ -6,7 +6,7 @@ import { nameIn } from "../../../../components/internal/util/urn.ts";
 import { naming } from "../../../support/assertions.ts";
 import { decryptedResources } from "../../../support/released/decrypted.ts";
 import { vmsRecording } from "../../../support/released/stored.ts";
-import { recordResources } from "../../mocks.ts";
+import { recordResources } from "../../../support/stacks/registered.ts";
 
 describe("the tokenPrefix of an etcd cluster that 1.4.0 has made in the stack vms", () => {
   let roster: EtcdRosterRecord;

@@ -10,15 +10,15 @@ import { SshKey } from "../../../../components/host/SshKey.ts";
 import { withVerbs } from "../../../../components/host/script/verbs.ts";
 import { assignments, readScript } from "../../../../components/internal/shell/scriptText.ts";
 import { PracticeNode } from "../../../../components/practice/PracticeNode.ts";
-import { scratchFolder } from "../../../support/workshop.ts";
-import { fakePrograms } from "../../fakes.ts";
 import {
   inputsOf,
   type Registered,
-  recordRequests,
   recordResources,
   settled,
-} from "../../mocks.ts";
+} from "../../../support/stacks/registered.ts";
+import { recordRequests } from "../../../support/stacks/requests.ts";
+import { scratchFolder } from "../../../support/workshop.ts";
+import { fakePrograms } from "../../fakes.ts";
 
 type Inputs = Record<string, unknown>;
 /** A Pulumi secret as the mocks receive it: an object that wraps the plain value. */

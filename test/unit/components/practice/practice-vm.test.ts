@@ -4,7 +4,12 @@ import { SshKey } from "../../../../components/host/SshKey.ts";
 import { PracticeVm, type PracticeVmArgs } from "../../../../components/practice/PracticeVm.ts";
 import { VmDisk } from "../../../../components/practice/VmDisk.ts";
 import { builtImage, imageSource } from "../../../../stacks/environment/images.ts";
-import { inputsOf, type Registered, recordResources, settled } from "../../mocks.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  settled,
+} from "../../../support/stacks/registered.ts";
 
 const LOCAL = "command:local:Command";
 

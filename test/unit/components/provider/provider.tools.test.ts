@@ -15,17 +15,16 @@ import { componentOf, SCHEMA_TEXT } from "../../../../components/provider/schema
 import { PROJECT } from "../../../../toolchain/environment.ts";
 import { naming } from "../../../support/assertions.ts";
 import { writeProject } from "../../../support/compose/projects.ts";
-import { scratchFolder } from "../../../support/workshop.ts";
 import {
   inputsOf,
   type Registered,
-  type Request,
-  recordRequests,
   recordResources,
   resolved,
   settled,
   textOf,
-} from "../../mocks.ts";
+} from "../../../support/stacks/registered.ts";
+import { type Request, recordRequests } from "../../../support/stacks/requests.ts";
+import { scratchFolder } from "../../../support/workshop.ts";
 
 const SSH = { kind: "ssh", connection: { host: "10.0.0.11", hostKey: "ssh-ed25519 AAAA" } };
 const NODE = { containerName: "node1", image: "sha256:0", network: "lan", address: "10.0.0.11" };
@@ -238,7 +237,8 @@ describe("the Pulumi provider that offers the components to other languages", ()
   it("takes hosts for a swarm, that swarm for a network, and a host for a container", async () => {
     const { urn: cluster } = await make("SwarmCluster", { hosts: { node1: SSH } }, "swarm");
     await make("SwarmNetwork", { networkName: "demo", cluster }, "demo");
-    assert.match(String(inputsOf(seen, "command:remote:Command", "demo").stdin), /^CLUSTER='c1'$/m);
+    const script = String(inputsOf(seen, "command:remote:Command", "demo").stdin);
+    assert.match(script, /^CLUSTER='[0-9a-f]{25}'$/m);
     for (const name of ["one", "two"])
       await make("Container", { ...INPUTS.Container, host: SSH }, name);
     assert.equal(seen.filter(({ type }) => type === "pulumi:providers:docker").length, 1);

@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isAccepted, lossProblem } from "../../../../../components/host/data/acceptedLosses.ts";
 import type { Loss } from "../../../../../components/host/data/losses.ts";
 import { DISCARD_SETTING } from "../../../../../components/host/data/stores.ts";
-import { recordResources } from "../../../mocks.ts";
+import { recordResources } from "../../../../support/stacks/registered.ts";
 
 const onVm = (component: string, machine: string): Loss => ({
   store: { kind: "volume", name: "rows", host: "a", machine },

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { engineRecordOf } from "../../../../../components/host/engine/engineRecord.ts";
-import { recordResources, resolved } from "../../../mocks.ts";
+import { recordResources, resolved } from "../../../../support/stacks/registered.ts";
 
 describe("the record of an engine on a new VM", () => {
   async function recordedSerialAfterBoot(hasAnswered: boolean) {

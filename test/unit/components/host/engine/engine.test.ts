@@ -7,9 +7,9 @@ import { Engine } from "../../../../../components/host/engine/engine.ts";
 import { engineShellOf } from "../../../../../components/host/engine/engineShell.ts";
 import { RemoteEngine } from "../../../../../components/host/RemoteEngine.ts";
 import { messageOf } from "../../../../support/assertions.ts";
+import { recordResources } from "../../../../support/stacks/registered.ts";
 import { scratchFolder } from "../../../../support/workshop.ts";
 import { fakeProgramsOnPath } from "../../../fakes.ts";
-import { recordResources } from "../../../mocks.ts";
 
 describe("Engine, which queries the engine of a Docker provider", () => {
   const { program } = fakeProgramsOnPath();

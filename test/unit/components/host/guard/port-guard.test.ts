@@ -3,8 +3,9 @@ import { admittedLines, nextClaimName } from "../../../../../components/host/gua
 import { ClusterStoreEngine, SwarmCluster } from "../../../../../components/index.ts";
 import { assignments, readScript } from "../../../../../components/internal/shell/scriptText.ts";
 import { parseAssignments } from "../../../../../components/internal/state/variables.ts";
+import { recordResources, settled, textOf } from "../../../../support/stacks/registered.ts";
+import { recordRequests } from "../../../../support/stacks/requests.ts";
 import { fakePrograms } from "../../../fakes.ts";
-import { recordRequests, recordResources, settled, textOf } from "../../../mocks.ts";
 
 const GUARD = readScript(new URL("../../../../../components/host/guard/guard.sh", import.meta.url));
 const PRIVATE = "10.0.0.11";

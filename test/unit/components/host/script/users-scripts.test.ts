@@ -7,8 +7,8 @@ import { describeStep } from "../../../../../components/host/script/step.ts";
 import { valueIfKnown } from "../../../../../components/internal/pulumi/sdk.ts";
 import { unframed } from "../../../../../components/internal/shell/frame.ts";
 import { naming } from "../../../../support/assertions.ts";
+import { recordResources, refusalOf } from "../../../../support/stacks/registered.ts";
 import { fakePrograms } from "../../../fakes.ts";
-import { recordResources, refusalOf } from "../../../mocks.ts";
 
 describe("a user's HostScript", () => {
   const { folder, sh } = fakePrograms();

@@ -8,9 +8,9 @@ import { runDriftProbe } from "../../../../../components/host/script/probe.ts";
 import { withVerbs } from "../../../../../components/host/script/verbs.ts";
 import { unframed } from "../../../../../components/internal/shell/frame.ts";
 import { LOCAL_PREAMBLE } from "../../../../../components/internal/shell/scriptText.ts";
+import { inputsOf, recordResources, resolved } from "../../../../support/stacks/registered.ts";
 import { pathWithoutGnu } from "../../../../support/withoutGnu.ts";
 import { fakePrograms } from "../../../fakes.ts";
-import { inputsOf, recordResources, resolved } from "../../../mocks.ts";
 
 const scriptOf = (path: string) => new URL(`../../../../../components/${path}`, import.meta.url);
 const CERTIFICATES: HostScriptArgs = {
@@ -20,17 +20,19 @@ const CERTIFICATES: HostScriptArgs = {
 const KEY: HostScriptArgs = { script: scriptOf("host/key/generate.sh") };
 
 /**
- * Runs a HostScript's create command as the command provider would. The command gets its own
- * process group, so that its signals cannot reach the tests.
+ * Returns a function that runs a HostScript's create command as the command provider would. The
+ * command gets its own process group, so that its signals cannot reach the tests.
  */
-async function created(args: HostScriptArgs): Promise<SpawnSyncReturns<string>> {
+async function creationOf(args: HostScriptArgs): Promise<() => SpawnSyncReturns<string>> {
   const seen = await recordResources();
   await resolved(new HostScript("thing", args).stdout);
   const { interpreter, create, stdin } = inputsOf(seen, "command:local:Command", "thing");
   const [shell = "", ...words] = [...(interpreter as string[]), String(create)];
   const options = { input: String(stdin), encoding: "utf8", detached: true } as const;
-  return spawnSync(shell, words, options);
+  return () => spawnSync(shell, words, options);
 }
+
+const created = async (args: HostScriptArgs) => (await creationOf(args))();
 
 describe("a workstation without GNU tools", function () {
   this.timeout(30_000);
@@ -119,10 +121,12 @@ describe("a workstation without GNU tools", function () {
     ["openssl", CERTIFICATES],
   ] as const) {
     it(`is left with no temporary key file if the script is terminated during ${program}`, async () => {
+      // The mocks run the script too, so the program is replaced only afterwards.
+      const create = await creationOf(args);
       const noted = join(fakes.folder, "noted");
       const ends = `echo key >"$file"; case $file in /*) echo "$file" ;; *) echo "$PWD/$file" ;; esac >${noted}; kill 0`;
       fakes.program(program, `for file; do case $file in */key | *.key) ${ends} ;; esac; done`);
-      assert.notEqual((await created(args)).status, 0);
+      assert.notEqual(create().status, 0);
       assert.equal(existsSync(readFileSync(noted, "utf8").trim()), false);
     });
   }

@@ -2,7 +2,12 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { checked } from "../../../../../components/internal/pulumi/checked.ts";
 import { BridgeNetwork } from "../../../../../components/network/BridgeNetwork.ts";
-import { inputsOf, type Registered, recordResources, resolved } from "../../../mocks.ts";
+import {
+  inputsOf,
+  type Registered,
+  recordResources,
+  resolved,
+} from "../../../../support/stacks/registered.ts";
 
 const NETWORK = "docker:index/network:Network";
 

@@ -10,7 +10,7 @@ import { BridgeNetwork } from "../../../../../components/index.ts";
 import { construct } from "../../../../../components/internal/pulumi/construct.ts";
 import * as sdk from "../../../../../components/internal/pulumi/sdk.ts";
 import { PROJECT } from "../../../../../toolchain/environment.ts";
-import { recordResources } from "../../../mocks.ts";
+import { recordResources } from "../../../../support/stacks/registered.ts";
 
 const runModule = (program: string) =>
   spawnSync(process.execPath, ["--input-type=module", "-e", program], {

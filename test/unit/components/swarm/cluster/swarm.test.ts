@@ -25,8 +25,8 @@ import { BUILDS } from "../../../../../index.ts";
 import { buildLabs } from "../../../../../stacks/environment/buildLabs.ts";
 import { parseConfig } from "../../../../../stacks/settings/config.ts";
 import { publicAddressWarnings } from "../../../../../stacks/settings/publicAddresses.ts";
+import { naming } from "../../../../support/assertions.ts";
 import { HOST_KEY } from "../../../../support/hosts/hostKey.ts";
-import { scratchFolder } from "../../../../support/workshop.ts";
 import {
   inputsOf,
   type Registered,
@@ -34,7 +34,8 @@ import {
   resolved,
   settled,
   textOf,
-} from "../../../mocks.ts";
+} from "../../../../support/stacks/registered.ts";
+import { scratchFolder } from "../../../../support/workshop.ts";
 
 const REMOTE = "command:remote:Command";
 const host = (address: string): Host => ({
@@ -62,10 +63,9 @@ describe("the components of Swarm mode", () => {
     });
     await settled(seen);
     assert.doesNotMatch(scriptOf("swarm-node1"), /^(JOIN|TOKEN)=/m);
-    assert.match(
-      scriptOf("swarm-node2"),
-      /^CLUSTER='c1'$[\s\S]*^JOIN='10\.0\.0\.11'$[\s\S]*^TOKEN='SWMTKN-1-abc-def'$/m,
-    );
+    const clusterId = await resolved(cluster.clusterId);
+    const joining = [`CLUSTER='${clusterId}'`, "JOIN='10.0.0.11'", "TOKEN='SWMTKN-1-a-b'"];
+    naming(...joining)({ message: scriptOf("swarm-node2") });
     assert.equal(
       typeof inputsOf(seen, REMOTE, "swarm-node2").stdin,
       "object",
@@ -74,10 +74,9 @@ describe("the components of Swarm mode", () => {
     assert.equal(inputsOf(seen, REMOTE, "swarm-node1").logging, "none");
     assert.match(
       scriptOf("swarm-roles"),
-      /^NODES='n1 node1 manager active\nn1 node2 worker active disk=ssd'$/m,
+      /^NODES='\w{25} node1 manager active\n\w{25} node2 worker active disk=ssd'$/m,
     );
-    assert.doesNotMatch(scriptOf("swarm-roles"), /SWMTKN-1-abc/);
-    assert.equal(await resolved(cluster.clusterId), "c1");
+    assert.doesNotMatch(scriptOf("swarm-roles"), /SWMTKN-1-a-b/);
   });
 
   it("SwarmCluster gives the first manager the others' addresses, so a rebuilt host starts no second swarm", async () => {

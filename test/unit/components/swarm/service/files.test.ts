@@ -17,7 +17,7 @@ import {
   resolved,
   settled,
   textOf,
-} from "../../../mocks.ts";
+} from "../../../../support/stacks/registered.ts";
 
 const REMOTE = "command:remote:Command";
 const PASSWORD = "correct horse";
