@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
 import type { PacketReport } from "../../../lab/commands/terminal/packets.ts";
@@ -15,12 +15,12 @@ import { scratchFolder } from "../../support/workshop.ts";
 
 describe("lab capture on the workstation and on practice nodes", function () {
   this.timeout(400_000);
-  const folder = scratchFolder();
-  const file = join(folder, "ping.pcapng");
+  let file: string;
   let lab: Environment;
 
   beforeEach(async () => {
     lab = await sharedEnvironment();
+    file = join(scratchFolder(), "ping.pcapng");
   });
 
   async function captured(...args: string[]): Promise<PacketReport[]> {
@@ -84,7 +84,7 @@ describe("lab capture on the workstation and on practice nodes", function () {
   });
 
   it("refuses an invalid filter, an existing output file and a host without tcpdump, each with a one-line error", async () => {
-    const kept = readFileSync(file);
+    writeFileSync(file, "kept");
     await runOn(lab, 2, "mv", "/usr/bin/tcpdump", "/tmp/");
     try {
       for (const args of [
@@ -98,7 +98,7 @@ describe("lab capture on the workstation and on practice nodes", function () {
     } finally {
       await runOn(lab, 2, "mv", "/tmp/tcpdump", "/usr/bin/");
     }
-    assert.deepEqual(readFileSync(file), kept);
+    assert.equal(readFileSync(file, "utf8"), "kept");
   });
 
   for (const signal of ["SIGINT", "SIGKILL"] as const) {

@@ -86,18 +86,6 @@ describe("Pulumi's resource options on components", function () {
 
   before(async () => {
     stack = await inlineStack("options", name, work, env);
-  });
-  after(async () => {
-    await runOrUndefined("pulumi", ["state", "unprotect", "--all", "--yes", "--stack", name], {
-      cwd: work,
-      env,
-    });
-    await stack.destroy();
-    assert.equal(await runOrUndefined("docker", ["network", "inspect", name]), undefined);
-    assert.equal(await runOrUndefined("stat", [`/run/netns/${name}`]), undefined);
-  });
-
-  it("applies `transforms` and `transformations` to the child resources", async () => {
     const labels = [{ label: "team", value: "changed" }];
     const transforms: pulumi.ResourceTransform[] = [
       ({ type, props, opts }) =>
@@ -112,11 +100,23 @@ describe("Pulumi's resource options on components", function () {
     await stack.up({
       program: program({ team: "a", options: { transforms, transformations, protect: true } }),
     });
-    assert.equal(await inspect('{{index .Labels "team"}}'), "changed");
     first = await children();
+    made = await identity();
+  });
+  after(async () => {
+    await runOrUndefined("pulumi", ["state", "unprotect", "--all", "--yes", "--stack", name], {
+      cwd: work,
+      env,
+    });
+    await stack.destroy();
+    assert.equal(await runOrUndefined("docker", ["network", "inspect", name]), undefined);
+    assert.equal(await runOrUndefined("stat", [`/run/netns/${name}`]), undefined);
+  });
+
+  it("applies `transforms` and `transformations` to the child resources", async () => {
+    assert.equal(await inspect('{{index .Labels "team"}}'), "changed");
     const [environment] = first.flatMap(({ inputs }) => inputs?.environment ?? []);
     assert.deepEqual(environment, { TEAM: "changed" });
-    made = await identity();
   });
 
   it("gives each child resource the entry of `providers` that matches its package", () => {

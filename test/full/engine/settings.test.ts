@@ -8,11 +8,31 @@ import { parseStackConfig, stackConfigArguments } from "../../../lab/operate/sta
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { scratchFolder, uniqueName } from "../../support/workshop.ts";
 
+/** The values of {@link WRITTEN} that a settings file must put in quotes. */
+const REFUSED = [
+  "1_000",
+  "2026_12",
+  "1_0.5",
+  "010",
+  "-010",
+  "08",
+  "00",
+  "0b11",
+  "0X1f",
+  "-0x1",
+  "1_0e3",
+  "2026-12-18",
+  "2026-1-2",
+  "2026-12-18 10:20:30",
+  "2026-12-18T10:20:30Z",
+  "2026-12-18t1:2:3.4+01:00",
+];
 /**
  * YAML values as a user would type them. YAML 1.1, YAML 1.2 and Pulumi parse some of these values
  * differently.
  */
 const WRITTEN = [
+  ...REFUSED,
   "yes",
   "off",
   "y",
@@ -24,24 +44,13 @@ const WRITTEN = [
   "2027",
   "+5",
   "-5",
-  "1_000",
-  "2026_12",
   "_1",
-  "1_0.5",
-  "010",
-  "-010",
-  "08",
   "0",
-  "00",
   "0x10",
   "0o10",
-  "0b11",
   "0b2",
   "1e3",
   "8.0",
-  "0X1f",
-  "-0x1",
-  "1_0e3",
   "-0",
   "1e",
   "3.10",
@@ -49,11 +58,6 @@ const WRITTEN = [
   "5.",
   "05.5",
   "1.10.1",
-  "2026-12-18",
-  "2026-1-2",
-  "2026-12-18 10:20:30",
-  "2026-12-18T10:20:30Z",
-  "2026-12-18t1:2:3.4+01:00",
   "2026-12",
   "12:30:45",
   "12:30",
@@ -93,17 +97,22 @@ describe("the settings file parser, compared with the real Pulumi CLI", function
     await pulumi("stack", "init", "mine");
   });
 
-  it("either reads each ambiguous YAML value as Pulumi does, or refuses the file", async () => {
+  it("refuses the numbers and dates that Pulumi changes, by line and key, and reads all other ambiguous values as Pulumi does", async () => {
     const lines = WRITTEN.map(
       (value, at) => `  dockernet:a${at}: ${value}\n  dockernet:b${at}: { k: ${value} }\n`,
     );
     const passed = await read(`config:\n${lines.join("")}`);
-    for (const [at, line] of lines.entries()) {
-      const { values, problems } = parseSettingsFile("", Buffer.from(`config:\n${line}`));
+    for (const [at, value] of WRITTEN.entries()) {
+      const { values, problems } = parseSettingsFile("", Buffer.from(`config:\n${lines[at]}`));
       const a = `a${at}`;
       const b = `b${at}`;
-      if (problems.length === 0)
-        assert.deepEqual(values, { [a]: passed[a], [b]: passed[b] }, WRITTEN[at]);
+      const isRefused = REFUSED.includes(value);
+      assert.deepEqual(values, isRefused ? {} : { [a]: passed[a], [b]: passed[b] }, value);
+      assert.deepEqual(
+        problems.map((problem) => [problem.split(": ", 2).join(" "), problem.includes(value)]),
+        isRefused ? [`:2 dockernet:${a}`, `:3 dockernet:${b}.k`].map((place) => [place, true]) : [],
+        value,
+      );
     }
   });
 

@@ -22,12 +22,12 @@ describe("stack outputs that are unknown during a preview", function () {
 
   before(async () => {
     lab = await makeEnvironment({ labs, shortOutputs: false });
+    await upWithPlan();
+    outputs = await stackOutputs(lab);
   });
   after(() => lab.remove());
 
   it("are set by the first update and kept by the second when both follow a saved plan", async () => {
-    await upWithPlan();
-    outputs = await stackOutputs(lab);
     assert.deepEqual(outputs, await lab.outputs());
     await upWithPlan();
     assert.deepEqual(await stackOutputs(lab), outputs);

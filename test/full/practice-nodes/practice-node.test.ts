@@ -17,6 +17,7 @@ import { PracticeNode } from "../../../components/practice/PracticeNode.ts";
 import { imageSource } from "../../../stacks/environment/images.ts";
 import { runOrUndefined } from "../../../toolchain/run.ts";
 import { eventually, messageOf, naming } from "../../support/assertions.ts";
+import { bringImages } from "../../support/images/bring.ts";
 import { inlineStack } from "../../support/stacks/inlineStack.ts";
 import { unchanged } from "../../support/stacks/previews.ts";
 import type { TestStack } from "../../support/stacks/stack.ts";
@@ -31,7 +32,6 @@ describe("a practice node", function () {
   const { name, subnet, work, keyFile } = workshop("dockernet-node");
   const labels = { "dockernet.test": name };
   let stack: TestStack;
-  let nodeImage: string;
 
   before(async () => {
     stack = await inlineStack("practice-node", "test", work);
@@ -104,7 +104,6 @@ describe("a practice node", function () {
   it("starts with systemd, sshd and a Docker engine, and runs scripts as root and through sudo", async () => {
     await stack.up({ program });
     const outputs = await stack.outputs();
-    nodeImage = outputs.image?.value;
     assert.equal(await onNode("systemctl", "is-system-running"), "running");
     assert.equal(
       await onNode("docker", "version", "--format", "{{.Server.Version}}"),
@@ -255,6 +254,7 @@ describe("a practice node", function () {
   });
 
   it("shows its last output when it exits or does not become ready in time", async () => {
+    const [nodeImage] = await bringImages(["node"]);
     const broken = (fault: string) =>
       run("docker", [
         "build",

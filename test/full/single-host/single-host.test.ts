@@ -31,8 +31,10 @@ describe("two environments with all single-host labs, and a third that conflicts
   let one: Environment;
   let two: Environment;
 
-  before(async () => {
+  beforeEach(async () => {
     one = await sharedEnvironment();
+  });
+  before(async () => {
     two = await makeEnvironment(ALL);
   });
   after(() => two.remove());
@@ -72,7 +74,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     assert.match(await tell("web-unpublished", 81), /^TCP 81: +refused .*\nPing: +reply /m);
     assert.match(await tell("web"), /^Published: +127\.0\.0\.1:\d+->80\/tcp$/m);
     assert.match(await tell("test10"), /loopback .*no traffic/);
-    assert.match(await tell("test11"), /has the network of this host itself/);
+    assert.match(await tell("test11"), /\bhost itself\b/);
     assert.match(
       await tell("test1"),
       /^Interface: +veth-test1 up 192\.168\.1\.1\/24\b.* veth-test2 .*-test2$/m,
@@ -96,7 +98,7 @@ describe("two environments with all single-host labs, and a third that conflicts
     await assert.rejects(tell("no-such-thing"), / no-such-thing\b.* \[KIND:\]NAME/);
   });
 
-  it("deploys the second environment next to the first without either affecting the other", async () => {
+  it("deploys and destroys the second environment next to the first without either affecting the other", async () => {
     const before = await one.objects();
     await two.stack.up();
     // Changing a subnet makes the address reservation check for conflicts again. The environment's
@@ -106,6 +108,10 @@ describe("two environments with all single-host labs, and a third that conflicts
     for (const each of [two, one]) assert.deepEqual(failures(await each.verify()), []);
     assert.deepEqual(await one.objects(), before);
     assert.equal((await two.objects()).length, before.length);
+
+    await two.stack.destroy();
+    assert.deepEqual(await two.objects(), []);
+    assert.deepEqual(failures(await one.verify()), []);
   });
 
   it("refuses a third environment whose subnet overlaps the first, names the network and its owner, and creates nothing", async () => {
@@ -131,25 +137,19 @@ describe("two environments with all single-host labs, and a third that conflicts
 
   it("removes exactly one port from docker0 when a container on that bridge stops", async () => {
     const before = await ports();
-    await run("docker", ["stop", `dockernet-${two.name}-test6`]);
+    await run("docker", ["stop", `dockernet-${one.name}-test6`]);
     const left = await ports();
     assert.deepEqual(
       left,
       before.filter((port) => left.includes(port)),
     );
     assert.equal(left.length, before.length - 1);
-    await run("docker", ["start", `dockernet-${two.name}-test6`]);
-  });
-
-  it("still passes the first environment's checks after the second is destroyed", async () => {
-    await two.stack.destroy();
-    assert.deepEqual(await two.objects(), []);
-    assert.deepEqual(failures(await one.verify()), []);
+    await run("docker", ["start", `dockernet-${one.name}-test6`]);
   });
 
   /**
    * Returns a non-default value for each setting of the single-host labs. The host settings are
-   * left out, because overlay/placed.test.ts covers them.
+   * left out, because all-labs/placed.test.ts covers them.
    */
   const others = () => {
     const identity = { project: "dockernet", stack: one.name };
@@ -158,7 +158,7 @@ describe("two environments with all single-host labs, and a third that conflicts
       return { subnet, gateway: hostAddress(subnet, 9) };
     };
     return {
-      ports: { ...network(8), port: defaultPort(identity, 8) },
+      ports: { ...network(8), port: defaultPort(identity, 8), unpublished: false },
       counter: { ...network(9), port: defaultPort(identity, 9) },
       bridge: { ...network(10), outside: subBlock(defaultSubnet(identity, 11), 30, 1) },
       links: network(12),

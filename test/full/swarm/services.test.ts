@@ -140,8 +140,8 @@ describe("services on the swarm lab", function () {
     assert.equal(`${await kept("secret")}${await kept("config")}`, "");
   });
 
-  it("serves load-balanced clients and counts every hit while the web service is updated", () =>
-    countsAll(async () => {
+  it("counts every hit while the web service gets a secret variable, and keeps that secret and the join token out of backend files and previews", async () => {
+    await countsAll(async () => {
       lab.settle({ labs: ["swarm"], swarm: { environment: { RELEASE: "2" } } });
       await pulumi(
         "config",
@@ -154,9 +154,8 @@ describe("services on the swarm lab", function () {
       const { stdout } = await lab.stack.up();
       assert.match(stdout, /~ 1 updated/);
       assert.ok(!stdout.includes(SECRET));
-    }));
+    });
 
-  it("passes a secret variable to tasks, and keeps that secret and the swarm's join token out of backend files and previews", async () => {
     const token = await runOn(lab, 1, "docker", "swarm", "join-token", "--quiet", "worker");
     const variables =
       "docker exec $(docker ps -q --filter label=com.docker.swarm.service.name=web) env";
