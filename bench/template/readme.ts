@@ -1,7 +1,8 @@
 import { makeBareHosts } from "../../test/support/hosts/bareHosts.ts";
 import { makeTeam } from "../../test/support/hosts/colleague.ts";
 import { createReadmeProject, createReadmeStack } from "../../test/support/hosts/readmeProject.ts";
-import { makeShopOwner, tarballOf } from "../../test/support/hosts/templateProject.ts";
+import { makeShopOwner } from "../../test/support/hosts/templateProject.ts";
+import { tarballOf } from "../../test/support/package/packed.ts";
 import { compose } from "../../toolchain/compose.ts";
 import { runSetupSteps } from "../../toolchain/step.ts";
 import { type BenchmarkRun, compare, report } from "../compare.ts";
@@ -12,10 +13,10 @@ const PORTS = { etcdPort: 2379, counterPort: 5000, nginxPort: 80 };
 /** Times an unchanged `pulumi up --yes` of the README's program, beside an empty program. */
 export async function readme(benchmark: BenchmarkRun): Promise<string> {
   await runSetupSteps([[compose]]);
-  const hosts = await makeBareHosts("trixie");
+  const hosts = await makeBareHosts("trixie", { hasMirror: true });
   const cleanUps: (() => unknown)[] = [hosts.remove];
   try {
-    const owner = await makeShopOwner("bench", makeTeam(), hosts, await tarballOf());
+    const { plain: owner } = await makeShopOwner("bench", makeTeam(), hosts, await tarballOf());
     cleanUps.push(owner.remove);
     await createReadmeProject(owner, hosts);
     await createReadmeStack(owner, hosts, "dev", PORTS);

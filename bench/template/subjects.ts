@@ -10,8 +10,8 @@ import {
   makeShopOwner,
   privateAddressAnswers,
   type ShopOwner,
-  tarballOf,
 } from "../../test/support/hosts/templateProject.ts";
+import { tarballOf } from "../../test/support/package/packed.ts";
 import { presentCompose } from "../../toolchain/compose.ts";
 import { dockerOverSsh } from "../dockerOverSsh.ts";
 
@@ -32,7 +32,7 @@ export async function shopOwnerOn(
   port: number,
   commit?: string,
 ): Promise<ShopOwner> {
-  const owner = await makeShopOwner("bench", makeTeam(), hosts, await tarballOf(commit));
+  const { plain: owner } = await makeShopOwner("bench", makeTeam(), hosts, await tarballOf(commit));
   const answers = ["dbPassword=a-password", `port=${port}`, ...privateAddressAnswers(hosts)];
   // Stacks of the same name would claim the same containers.
   await createShop(owner, hosts, answers, `port${port}`);

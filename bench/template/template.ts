@@ -29,7 +29,7 @@ const ROUND_TRIPS_MS = [0, 100];
  */
 export async function template(benchmark: BenchmarkRun): Promise<string> {
   await runSetupSteps([[compose]]);
-  const hosts = await makeBareHosts("trixie");
+  const hosts = await makeBareHosts("trixie", { hasMirror: true });
   const cleanUps: (() => unknown)[] = [hosts.remove];
   try {
     const first = await startRelay(hosts.sshAddress("h1"));

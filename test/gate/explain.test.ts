@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { CAUSES } from "../support/explain/causes.ts";
-import { buildFixture, type Fixture } from "../support/explain/fixture.ts";
+import { buildFixture, type Fixture, fixtureIn } from "../support/explain/fixture.ts";
 import { itExplainsAndFixes } from "../support/explain/mending.ts";
 import type { World } from "../support/world.ts";
 
@@ -14,9 +14,10 @@ describe("lab explain FROM TO[:PORT], without an environment", function () {
   });
   after(() => world?.remove());
 
+  const fromSources = () => fixtureIn(world, {});
   const hopsOf = async (words: string) =>
-    [...(await fixture.explain(words)).text.matchAll(/^ {2}((?:this )?\w+ \S+)/gm)].map(([, hop]) =>
-      hop?.replace(/veth\w+/, "veth"),
+    [...(await fromSources().explain(words)).text.matchAll(/^ {2}((?:this )?\w+ \S+)/gm)].map(
+      ([, hop]) => hop?.replace(/veth\w+/, "veth"),
     );
 
   it("lists each interface on a path through a router or DNAT, and accepts a Compose service as the sender", async () => {

@@ -92,6 +92,8 @@ describe("a user's program that uses the npm package", function () {
 
     it("counts visits, and a second preview shows no change", async () => {
       await stack.up();
+      // The first run has checked the program's types.
+      stack.workspace.envVars.PULUMI_NODEJS_TRANSPILE_ONLY = "true";
       assert.match(await fetched(port), /I have been seen 1 times/);
       await unchanged({ stack });
     });

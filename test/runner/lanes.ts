@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHECKOUT_DATA_FOLDER } from "../../toolchain/environment.ts";
-import { bringImages } from "../support/images/bring.ts";
 import { makeWorld, type World } from "../support/world.ts";
+import { buildImagesOf } from "./images.ts";
 import { type Run, runSuite, type SuiteSetting } from "./mocha.ts";
 import type { Suite } from "./suites.ts";
 
@@ -43,9 +43,7 @@ export async function runInWorlds(
   lanes: number,
   run: Run,
 ): Promise<void> {
-  // Build the images once on this machine's engine. Each world starts with those image layers, and
-  // would otherwise install the same packages again.
-  await bringImages(["node13", "node", "box", "tiny", "web", "nginx", "redis"]);
+  await buildImagesOf(suites.flatMap(({ files }) => files));
   const worlds: World[] = [];
   while (worlds.length < Math.min(lanes, suites.length)) worlds.push(await makeWorld());
   await runInLanes(suites, worlds, run);

@@ -7,6 +7,7 @@ import { setUp } from "../../toolchain/machine.ts";
 import { main } from "../../toolchain/main.ts";
 import { runSetupSteps, SetupError } from "../../toolchain/step.ts";
 import { type Tool, tools, VM_TOOLS } from "../../toolchain/tools.ts";
+import { scratchFolder } from "../support/workshop.ts";
 import { canMakeWorld } from "../support/world.ts";
 import { type Arguments, readArguments } from "./arguments.ts";
 import { runToolStages } from "./checks.ts";
@@ -52,6 +53,7 @@ await main(async () => {
   const named = expandStages(stages);
   const selected = shard ? inShard(named, shard, checkedInDurations()) : named;
   const signal = interruption();
+  process.env.TEST_FIXTURES = scratchFolder();
   const shown: SummaryResult[] = [];
   let toolchain: string | undefined;
 

@@ -35,7 +35,8 @@ const NEEDS: Readonly<Record<string, () => string | undefined>> = {
   "test/full/own-world/explain-causes.test.ts": needsWorld,
   "test/full/own-world/online.test.ts": needsWorld,
   "test/full/own-world/world.test.ts": needsWorld,
-  "test/full/own-project/template-upgrade.test.ts": needsHistory,
+  "test/release/own-project/template-of-1.2.test.ts": needsHistory,
+  "test/release/own-project/template-of-1.5.test.ts": needsHistory,
   "test/full/released/newest.test.ts": needsHistory,
   "test/release/released/older.test.ts": needsHistory,
 };

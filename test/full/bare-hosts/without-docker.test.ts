@@ -22,7 +22,7 @@ const diagnostics = async (up: Promise<unknown>): Promise<string> =>
 
 describe("the etcd lab on two Debian 12 hosts without Docker", function () {
   this.timeout(1_200_000);
-  const pair = freshPair("bookworm");
+  const pair = freshPair("bookworm", { hasMirror: true });
   const { hosts, lab } = pair;
   const install = (packages: string) =>
     hosts().on("h2", `apt-get -qq update; apt-get -qq install --no-install-recommends ${packages}`);

@@ -9,18 +9,18 @@ import { CAPABILITIES } from "../../../components/practice/PracticeNode.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../../support/assertions.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
-import { bareImage, makeKey } from "../../support/hosts/bareHosts.ts";
+import { makeKey } from "../../support/hosts/bareHosts.ts";
+import { bareImage } from "../../support/images/hosts.ts";
 import { installPackage } from "../../support/package/built.ts";
-import { scratchFolder, workshop } from "../../support/workshop.ts";
 import {
   inputsOf,
   type Registered,
-  type Request,
-  recordRequests,
   recordResources,
   resolved,
   textOf,
 } from "../../support/stacks/registered.ts";
+import { type Request, recordRequests } from "../../support/stacks/requests.ts";
+import { scratchFolder, workshop } from "../../support/workshop.ts";
 
 const EXAMPLE = join(PROJECT, "examples/hcloud");
 const SERVER = "hcloud:index/server:Server";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
 import { writeFiles } from "../../support/compose/projects.ts";
-import { tarballOf } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 import { installStock, NEWEST } from "../../support/stock.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 

@@ -6,7 +6,6 @@ import { asClient, keepCredentials, nestedPut } from "../../support/etcd/ownProg
 import { PAIR, pairOfRelease } from "../../support/etcd/upgradedPair.ts";
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
-import { scratchFolder } from "../../support/workshop.ts";
 
 const SHOP = { name: "shop", prefixes: { "/shop/": "readwrite", "/config/": "read" } };
 const GRPC_PERMISSION_DENIED = "7";
@@ -88,7 +87,7 @@ describe("an etcd pair from 2.0.0 that runs without attention, and then limits i
   it("refuses prefixes on Debian's etcd, and enforces them after the suggested upgrade", async () => {
     await edit({ clients: [SHOP, "blog"] });
     await refuses("pulumi preview", /3\.5\.16.*version: "3\.5\.37"/s);
-    await edit({}, await packEtcd("3.5", scratchFolder()));
+    await edit({}, await packEtcd("3.5"));
     await ask("h1", "user add own --no-password");
     assert.match(await runs("pulumi up --yes"), /will limit the client shop/);
     assert.deepEqual(

@@ -6,11 +6,11 @@ import { authorizeKeysScript, makeTeam } from "../../support/hosts/colleague.ts"
 import { etcdctl } from "../../support/hosts/freshPair.ts";
 import { QUICK_UP, suggested } from "../../support/hosts/runningShop.ts";
 import {
-  createShop,
+  createProject,
   makeShopOwner,
   type ShopOwner,
-  tarballOf,
 } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 
 describe("an own program with two etcd members that loses a host", function () {
   this.timeout(1_200_000);
@@ -51,7 +51,7 @@ describe("an own program with two etcd members that loses a host", function () {
 
   before(async () => {
     owner = await makeShopOwner("first", makeTeam(), hosts(), await tarballOf());
-    await createShop(owner, hosts(), ["dbPassword=unused"]);
+    await createProject(owner, hosts(), ["dbPassword=unused"]);
     writeProgram();
     await owner.runs(QUICK_UP);
     await hosts().on("h1", etcdctl("h1", "put kept yes"));

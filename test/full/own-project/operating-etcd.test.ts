@@ -20,10 +20,9 @@ import {
   createProject,
   makeShopOwner,
   type ShopOwner,
-  tarballOf,
 } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 import { conclusivePreview } from "../../support/stacks/previews.ts";
-import { scratchFolder } from "../../support/workshop.ts";
 
 /** Returns the guide's first block of commands that contains `text`, with its questions answered. */
 const recipe = (text: string): string =>
@@ -58,7 +57,7 @@ for (const kind of ["Debian's etcd with the v2 API", "etcd 3.6 without the v2 AP
 
     before(async () => {
       if (kind.includes("3.6")) {
-        archive = await packEtcd("3.6", scratchFolder());
+        archive = await packEtcd("3.6");
         clients = runInThisContext(/clients = (.*) as const/.exec(CLIENTS)?.[1] ?? assert.fail());
       }
       owner = await makeShopOwner("first", team, hosts(), await tarballOf());

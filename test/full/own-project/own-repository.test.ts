@@ -13,10 +13,11 @@ import {
   createShop,
   DATABASE,
   makeShopOwner,
+  type OwnerOfBothKinds,
   privateAddressAnswers,
   type ShopOwner,
-  tarballOf,
 } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 
 const PASSWORD = "a $ecret 'pass' word";
 
@@ -26,7 +27,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
   // recipes.test.ts runs these blocks.
   for (const { commands } of Object.values(RECIPES)) unusedBlocks.delete(commands);
   let hosts: BareHosts;
-  let first: ShopOwner;
+  let first: OwnerOfBothKinds;
   let second: ShopOwner;
   let production: string;
   let staging: string;
@@ -37,7 +38,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
     unusedBlocks.delete(found);
     return found;
   }
-  const inShop = (commands: string, user = first) => user.runs(commands);
+  const inShop = (commands: string, user: ShopOwner = first) => user.runs(commands);
   const page = async (url: string) =>
     (await fetch(`${url}healthz`, { headers: { connection: "close" } })).text();
   const onBoth = (script: string) =>
@@ -46,7 +47,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
     onBoth("docker info --format {{.Swarm.LocalNodeState}} || echo inactive");
 
   before(async () => {
-    hosts = await makeBareHosts("testing", { cloud: "nat" });
+    hosts = await makeBareHosts("testing", { cloud: "nat", hasMirror: true });
     const team = makeTeam();
     const tarball = await tarballOf();
     first = await makeShopOwner("first", team, hosts, tarball);
@@ -60,7 +61,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
   });
 
   it("refuses a password in plain text, with a command that encrypts the password", async () => {
-    await createShop(first, hosts, [`dbPassword=${PASSWORD}`]);
+    await createShop(first.plain, hosts, [`dbPassword=${PASSWORD}`]);
     const { code, printed } = await first.tries("pulumi preview");
     assert.notEqual(code, 0);
     await inShop(/value=\$\(pulumi config get .*/.exec(printed)?.[0] ?? assert.fail(printed));
@@ -83,7 +84,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
   it("deploys production, with the password only as a secret", async () => {
     // The template ignores .env, which here names the images for every clone.
     const printed =
-      await inShop(`git init --quiet; git add .; git add -f .env; git commit --quiet --message Start
+      await first.plain.runs(`git init --quiet; git add .; git add -f .env; git commit --quiet --message Start
       pulumi up --yes; pulumi stack export`);
     assert.doesNotMatch(printed, /\$ecret|warning: /);
     assert.equal(await inShop("git ls-files node_modules"), "");
@@ -155,7 +156,7 @@ describe("a project from the template, on two bare hosts behind NAT", function (
     const printed = await inShop(block("pulumi destroy"));
     const { sent, failed } = await endRequests();
     assert.deepEqual([failed, await visit(production)], [0, 3 + sent + 1]);
-    assert.match(printed, /kept on node2: the volume shop-staging_data/);
+    naming("kept", "node2", "shop-staging_data")({ message: printed });
     await inShop("pulumi preview --refresh --expect-no-changes");
   });
 

@@ -4,7 +4,8 @@ import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { createReadmeProject, createReadmeStack } from "../../support/hosts/readmeProject.ts";
 import { QUICK_UP } from "../../support/hosts/runningShop.ts";
-import { makeShopOwner, type ShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
+import { makeShopOwner, type ShopOwner } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 import { applyPlan } from "../../support/stacks/plans.ts";
 
 describe("saved plans of the README's own program", function () {

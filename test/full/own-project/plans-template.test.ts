@@ -2,12 +2,8 @@ import assert from "node:assert/strict";
 import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
-import {
-  createShop,
-  makeShopOwner,
-  type ShopOwner,
-  tarballOf,
-} from "../../support/hosts/templateProject.ts";
+import { createShop, makeShopOwner, type ShopOwner } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 import { applyPlan } from "../../support/stacks/plans.ts";
 
 describe("saved plans of template-hosts", function () {

@@ -10,8 +10,8 @@ import {
   makeShopOwner,
   privateAddressAnswers,
   type ShopOwner,
-  tarballOf,
 } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 
 const NOT_FOUND = `from wsgiref.simple_server import make_server
 make_server("", 8404, lambda _, start: start("404 Not Found", []) and []).serve_forever()`;

@@ -9,7 +9,8 @@ import {
   createReadmeStack,
   settleStack,
 } from "../../support/hosts/readmeProject.ts";
-import { makeShopOwner, type ShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
+import { makeShopOwner, type OwnerOfBothKinds } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 import { conclusivePreview } from "../../support/stacks/previews.ts";
 
 const HOSTS = ["h1", "h2"];
@@ -23,7 +24,7 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
   this.timeout(1_200_000);
   this.bail(true);
   const hosts = bareHostsOfSuite("trixie");
-  let owner: ShopOwner;
+  let owner: OwnerOfBothKinds;
   let bare: string[][];
 
   const urlOf = (port: number) => `http://${hosts().sshAddress("h1")}:${port}/`;
@@ -52,7 +53,7 @@ describe("the README's own program, as dev and prod on the same two bare hosts",
     it(`deploys ${stack} with one up, counts visits, and is unchanged at the second up`, async () => {
       await createReadmeStack(owner, hosts(), stack, PORTS[stack]);
       if (stack === "dev") await refusesOtherEngine();
-      await owner.runs(`pulumi up --yes --stack ${stack}`);
+      await (stack === "dev" ? owner.plain : owner).runs(`pulumi up --yes --stack ${stack}`);
 
       const counter = urlOf(PORTS[stack].counterPort);
       assert.deepEqual([await visit(counter), await visit(counter)], [1, 2]);

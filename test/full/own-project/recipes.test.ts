@@ -5,6 +5,7 @@ import { assignments } from "../../../components/internal/shell/scriptText.ts";
 import { RECIPES, type Recipe } from "../../support/guides.ts";
 import { authorizeKeysScript } from "../../support/hosts/colleague.ts";
 import { daily, QUICK_UP, shopOfSuite, variablesOf } from "../../support/hosts/runningShop.ts";
+import { TYPE_CHECK } from "../../support/hosts/templateProject.ts";
 
 describe("the recipes of the guide to operating an application", function () {
   this.timeout(1_200_000);
@@ -23,6 +24,7 @@ describe("the recipes of the guide to operating an application", function () {
       assert.ok(text.includes(before), before);
       writeFileSync(edited, text.replace(before, after));
     }
+    if (edits.length > 0 && file === "index.ts") await runs(TYPE_CHECK);
     await runs(`${variables}\n${commands}`);
   }
 

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { dropPolicyFindings } from "../../../components/host/firewall/foreignRules.ts";
 import { readFirewall } from "../../../components/host/firewall/read.ts";
 import { readFacts } from "../../../components/internal/shell/facts.ts";
-import { bundle } from "../../../toolchain/package/bundle.js";
 import { VPN, WITH_CHECKED_ADVICE } from "../../support/explain/advice.ts";
 import { type Cause, NO_TABLE, nft } from "../../support/explain/causes.ts";
 import { type Fixture, fixtureIn } from "../../support/explain/fixture.ts";
@@ -20,6 +19,7 @@ import {
 import { IN_A_VPN_TABLE } from "../../support/explain/vpnTables.ts";
 import { bringImages } from "../../support/images/bring.ts";
 import { buildTestImage } from "../../support/images/build.ts";
+import { packedCommand } from "../../support/package/packed.ts";
 import { scratchFolder } from "../../support/workshop.ts";
 import { makeWorld, type World } from "../../support/world.ts";
 
@@ -36,7 +36,7 @@ describe("the dockernet command, bundled into one file for copying to a server",
     const folder = scratchFolder();
     chmodSync(folder, 0o755);
     copyFileSync(process.execPath, join(folder, "node"));
-    await bundle(join(folder, "dockernet"));
+    copyFileSync(await packedCommand(), join(folder, "dockernet"));
     const FIREWALLS = await buildTestImage("firewalls");
     world = await makeWorld();
     fixture = fixtureIn(world, { IMAGE, BOX, FIREWALLS }, `${folder}/node ${folder}/dockernet`);

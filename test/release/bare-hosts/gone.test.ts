@@ -10,7 +10,7 @@ import { itOutlivesNodes } from "../../support/hosts/goneNode.ts";
 
 describe("two Debian 12 hosts whose SSH logins come from the default subnets of docker0 and docker_gwbridge", function () {
   this.timeout(1_200_000);
-  const pair = freshPair("bookworm");
+  const pair = freshPair("bookworm", { hasMirror: true });
   logInFrom(pair, { h1: "172.17.5.5", h2: "172.18.5.5" });
   const up = async () => {
     pair.settle(["overlay"]);

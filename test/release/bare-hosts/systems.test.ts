@@ -18,7 +18,7 @@ describe("two hosts with only systemd, sshd and sudo", function () {
   this.timeout(1_200_000);
 
   describe("the overlay lab from an archive, on Debian testing with uutils and sudo-rs", () => {
-    const pair = freshPair("testing");
+    const pair = freshPair("testing", { hasMirror: true });
     itComesUp(pair, ["overlay"], 21);
 
     it("restores a backup", () => pair.restoresBackup());
@@ -35,7 +35,7 @@ describe("two hosts with only systemd, sshd and sudo", function () {
   });
 
   describe("the etcd and swarm labs from Debian 13's packages", () => {
-    const pair = freshPair("trixie");
+    const pair = freshPair("trixie", { hasMirror: true });
     itComesUp(pair, ["etcd", "swarm"], 25);
     itLeavesBare(pair);
 

@@ -64,7 +64,7 @@ for (const { minor, ...settings } of CLUSTERS) {
     }
 
     before(async () => {
-      const packed = await packEtcd(minor, work);
+      const packed = await packEtcd(minor);
       nodes = await makePracticeNodes(shop, { names: NODES });
       archives = await serveArchives([packed], hostAddress(subnet, 1));
       source = archives.sourceOf(packed);

@@ -11,7 +11,6 @@ import {
 } from "../../support/environment/environment.ts";
 import { assertSameEtcdData, containerOf, on } from "../../support/environment/onNode.ts";
 import { packEtcd } from "../../support/etcd/archive.ts";
-import { scratchFolder } from "../../support/workshop.ts";
 
 const TEXT = ["operating-etcd.md", "when-something-is-lost.md"]
   .map((name) => readFileSync(join(PROJECT, "docs/guides", name), "utf8"))
@@ -80,7 +79,7 @@ for (const labName of ["etcd", "overlay"]) {
 
     it("upgrades etcd from an archive", async () => {
       await etcdctl("snapshot save /root/before.db");
-      const { file, version, sha256 } = await packEtcd("3.5", scratchFolder());
+      const { file, version, sha256 } = await packEtcd("3.5");
       for (const node of [1, 2])
         await run("docker", ["cp", file, `${containerOf(lab, node)}:/opt/etcd.tar.gz`]);
       const set = "npx pulumi config set -s ENV --plaintext --path dockernet:LAB.archive";

@@ -95,7 +95,7 @@ describe("upgrades of a running etcd cluster", function () {
   before(async () => {
     let packed: PackedEtcd[];
     [packed, nodes] = await Promise.all([
-      Promise.all((["3.5", "3.6"] as const).map((minor) => packEtcd(minor, work))),
+      Promise.all((["3.5", "3.6"] as const).map((minor) => packEtcd(minor))),
       makePracticeNodes(shop, { names: NODES }),
     ]);
     archives = await serveArchives(packed, hostAddress(subnet, 1));
@@ -218,9 +218,7 @@ describe("Debian 13's etcd", function () {
   });
 
   it("upgrades to 3.6 only by way of 3.5.32 or later, and keeps its keys", async () => {
-    const packed = await Promise.all(
-      (["3.5", "3.6"] as const).map((minor) => packEtcd(minor, work)),
-    );
+    const packed = await Promise.all((["3.5", "3.6"] as const).map((minor) => packEtcd(minor)));
     archives = await serveArchives(packed, hostAddress(subnet, 1));
     const [v35, v36] = packed.map(archives.sourceOf) as [EtcdArchive, EtcdArchive];
     const up = (source: EtcdPackage | EtcdArchive) => {

@@ -5,7 +5,8 @@ import { visit } from "../../support/hosts/application.ts";
 import { type BareHosts, bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { PROCESS_IDS } from "../../support/hosts/processes.ts";
-import { createShop, makeShopOwner, tarballOf } from "../../support/hosts/templateProject.ts";
+import { createShop, makeShopOwner } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 import { checkOut } from "../../support/released/checkout.ts";
 import { NEWEST } from "../../support/released/releases.ts";
 import { conclusivePreview } from "../../support/stacks/previews.ts";
@@ -39,7 +40,7 @@ describe("two hosts that the newest release has set up, upgraded to this checkou
         await owner.runs("npm install ../next.tgz; rm -r ../package; tar -xzf ../next.tgz -C ..");
         // Both packages can have the same version, and an upgrade need not change any resource.
         await owner.runs("diff -r ../package/dist node_modules/dockernet/dist");
-        await owner.runs("pulumi up --yes");
+        await owner.plain.runs("pulumi up --yes");
 
         assert.deepEqual(await processIds(hosts()), before);
         assert.equal(await visit(url), visits + 1);

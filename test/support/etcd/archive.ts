@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
 import { build, type GoProgram, goFolder } from "../../../toolchain/offline/build.ts";
+import { builtOnce } from "../builtOnce.ts";
 import { serveFiles } from "../serveFiles.ts";
 
 /** A tar archive with the same layout as an official etcd release. */
@@ -34,9 +35,12 @@ const programs = (minor: Minor): GoProgram[] =>
 
 /**
  * Builds etcd from source, unless the build is cached, and packs the binaries into a release
- * archive in `folder`.
+ * archive.
  */
-export async function packEtcd(minor: Minor, folder: string): Promise<PackedEtcd> {
+export const packEtcd = (minor: Minor): Promise<PackedEtcd> =>
+  builtOnce(`etcd-${minor}`, (folder) => packInto(folder, minor));
+
+async function packInto(folder: string, minor: Minor): Promise<PackedEtcd> {
   const all = programs(minor);
   const [first] = all as [GoProgram];
   const [, version = ""] =
@@ -48,7 +52,16 @@ export async function packEtcd(minor: Minor, folder: string): Promise<PackedEtcd
   mkdirSync(join(folder, name));
   for (const each of all) cpSync(await build(each), join(folder, name, each.binary));
   const file = join(folder, `${name}.tar.gz`);
-  await run("tar", ["--create", "--gzip", "--file", file, "--directory", folder, name]);
+  await run("tar", [
+    "--create",
+    "--use-compress-program",
+    "gzip -1",
+    "--file",
+    file,
+    "--directory",
+    folder,
+    name,
+  ]);
   return {
     file,
     version,

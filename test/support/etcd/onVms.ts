@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { eventually } from "../assertions.ts";
-import type { Release } from "../hosts/bareHosts.ts";
 import { etcdctl } from "../hosts/freshPair.ts";
+import type { Release } from "../images/hosts.ts";
 import { offerIn } from "../stacks/losses.ts";
 import { vmProjectOfSuite } from "../vms/project.ts";
 import { assertSameData } from "./sameData.ts";

@@ -8,8 +8,9 @@ import {
   createProject,
   makeShopOwner,
   type ShopOwner,
-  tarballOf,
+  TYPE_CHECK,
 } from "../hosts/templateProject.ts";
+import { tarballOf } from "../package/packed.ts";
 import { conclusivePreview } from "../stacks/previews.ts";
 import type { PackedEtcd } from "./archive.ts";
 import { unitOf } from "./onVms.ts";
@@ -53,7 +54,7 @@ export function pairOfRelease(firstArgs: object) {
     },
     async installCheckout() {
       copyFileSync(await tarballOf(), join(owner.home, "next.tgz"));
-      await owner.runs("npm install ../next.tgz");
+      await owner.runs(`npm install ../next.tgz; ${TYPE_CHECK}`);
     },
   };
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { bringImages } from "../images/bring.ts";
+import { packedCommand } from "../package/packed.ts";
 import { makeWorld, type World } from "../world.ts";
 
 export interface Fault {
@@ -72,11 +73,14 @@ export function fixtureIn(
   };
 }
 
-/** Builds the networks and containers of fixture.sh in a new world. */
+/**
+ * Builds the networks and containers of fixture.sh in a new world. The fixture runs the package's
+ * command, which has the same code as `lab` and starts in a fraction of the time.
+ */
 export async function buildFixture(): Promise<{ world: World; fixture: Fixture }> {
   const [IMAGE] = await bringImages(["tiny"]);
   const world = await makeWorld();
-  const fixture = fixtureIn(world, { IMAGE });
+  const fixture = fixtureIn(world, { IMAGE }, `node ${await packedCommand()}`);
   await fixture.sh("build");
   return { world, fixture };
 }

@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
+import { builtOnce } from "../builtOnce.ts";
 import { bringImages } from "../images/bring.ts";
 import { serveFiles } from "../serveFiles.ts";
-import { scratchFolder } from "../workshop.ts";
 
 const DOCKER =
   "containerd containerd-shim-runc-v2 ctr docker docker-init docker-proxy dockerd runc";
@@ -27,19 +27,23 @@ async function pack(image: string, programs: string, file: string) {
   return { amd64: sum, arm64: sum };
 }
 
-/**
- * Serves archives that imitate the official downloads of Docker 20.10.24 and etcd 3.4.23. The
- * returned `engine` and `etcd` are the settings that make hosts download these archives.
- */
-export async function serveDebianArchives(address: string) {
+async function packBoth(folder: string) {
   const [image = ""] = await bringImages(["node"]);
-  const folder = scratchFolder();
   const docker = join(folder, `docker-${await run("uname", ["-m"])}.tgz`);
   const etcd = join(folder, "etcd.tgz");
   const [dockerSums, etcdSums] = await Promise.all([
     pack(image, DOCKER, docker),
     pack(image, "etcd etcdctl", etcd),
   ]);
+  return { docker, etcd, dockerSums, etcdSums };
+}
+
+/**
+ * Serves archives that imitate the official downloads of Docker 20.10.24 and etcd 3.4.23. The
+ * returned `engine` and `etcd` are the settings that make hosts download these archives.
+ */
+export async function serveDebianArchives(address: string) {
+  const { docker, etcd, dockerSums, etcdSums } = await builtOnce("debian-archives", packBoth);
   const { url, close } = await serveFiles([docker, etcd], address);
   return {
     engine: { url: `${url}/docker-{arch}.tgz`, sha256: dockerSums },

@@ -4,22 +4,11 @@ import { join } from "node:path";
 import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice/PracticeNode.ts";
-import { debianImage } from "../../../stacks/environment/images.ts";
-import { PROJECT } from "../../../toolchain/environment.ts";
 import { eventually } from "../assertions.ts";
-import { imagesFrom } from "../images/origin.ts";
+import { bareImage, type Release, stockedImage } from "../images/hosts.ts";
 import { type HostRegistry, serveImages } from "../online/hostRegistry.ts";
-import { scratchFolder, workshop } from "../workshop.ts";
+import { workshop } from "../workshop.ts";
 import { type CloudShape, makePublicSide, publicAddress } from "./publicSide.ts";
-
-/**
- * The Debian release of a bare host. test/support/images/bare/imitate.sh makes two of the releases
- * imitate other distributions.
- * - bookworm: plain Debian 12.
- * - trixie: Debian 13 with Rocky Linux's shell and sudo PATH.
- * - testing: Debian testing with uutils and sudo-rs, like Ubuntu 26.04.
- */
-export type Release = "bookworm" | "trixie" | "testing";
 
 /**
  * A script that lists a host's packages, systemd units, users, interfaces and files. The list omits
@@ -29,41 +18,6 @@ const CONTENTS = `dpkg-query -W -f '\${Package} \${db:Status-Status}\\n' | grep 
   systemctl list-unit-files --no-legend --state=enabled,disabled,masked,masked-runtime | awk '{ print $1, $2 }'
   cat /etc/passwd /etc/group; ls /sys/class/net
   find / /var/lib/docker -xdev | grep -Ev '^/var/(log|cache|backups|lib/(apt|dpkg|systemd|sudo|wtmpdb|lastlog))/|^/etc/[a-z]+-$|/.sudo_as_admin' | sort -u`;
-
-export async function bareImage(release: Release): Promise<string> {
-  const context = scratchFolder();
-  cpSync(join(PROJECT, "test/support/images/bare"), context, { recursive: true });
-  for (const file of ["entrypoint.sh", "sshd.conf"])
-    cpSync(join(PROJECT, "images/node", file), join(context, file));
-  const args = { BASE: debianImage(imagesFrom()), RELEASE: release };
-  return build(`dockernet-test/bare:${release}`, context, args);
-}
-
-const PACKAGES = {
-  etcd: "etcd-client etcd-server",
-  docker: "docker-cli docker.io iptables nftables",
-};
-
-/** Returns a bare image that already has etcd or Docker. */
-export async function preparedImage(
-  release: Release,
-  software: keyof typeof PACKAGES,
-): Promise<string> {
-  const args = { BASE: await bareImage(release), PACKAGES: PACKAGES[software] };
-  const context = join(PROJECT, "test/support/images/prepared");
-  return build(`dockernet-test/prepared:${release}-${software}`, context, args);
-}
-
-async function build(tag: string, context: string, args: Record<string, string>): Promise<string> {
-  const flags = Object.entries(args).flatMap(([name, value]) => [
-    "--build-arg",
-    `${name}=${value}`,
-  ]);
-  await run("docker", ["build", "--quiet", "--tag", tag, ...flags, context], {
-    env: { BUILDX_BUILDER: "default" },
-  });
-  return tag;
-}
 
 export async function makeKey(file: string): Promise<string> {
   for (const each of [file, `${file}.pub`]) rmSync(each, { force: true });
@@ -81,6 +35,11 @@ export interface Surroundings {
   readonly mtu?: number | undefined;
   /** By default the hosts have no public addresses. */
   readonly cloud?: CloudShape | undefined;
+  /**
+   * True if the hosts install from Debian's mirror, which takes half a minute for Docker. By default
+   * they have the packages of test/support/images/stocked/stock.sh on their disks.
+   */
+  readonly hasMirror?: boolean | undefined;
 }
 
 /** Provides two bare hosts for the duration of the calling suite. */
@@ -97,9 +56,10 @@ export function bareHostsOfSuite(release: Release, surroundings?: Surroundings):
  * Creates the bare hosts h1 and h2: two containers that stand in for freshly installed virtual
  * machines, on a private LAN.
  */
-export async function makeBareHosts(release: Release, { mtu = 1500, cloud }: Surroundings = {}) {
+export async function makeBareHosts(release: Release, surroundings: Surroundings = {}) {
+  const { mtu = 1500, cloud, hasMirror } = surroundings;
   const { name: lan, subnet, work } = workshop("dockernet-bare");
-  const image = await bareImage(release);
+  const image = await (hasMirror ? bareImage(release) : stockedImage(release));
   const gateway = hostAddress(subnet, 1);
   let registry: HostRegistry;
   const keyFile = join(work, "id_ed25519");

@@ -9,16 +9,11 @@ import {
 } from "../environment/environment.ts";
 import { labCommand } from "../environment/labCommand.ts";
 import { assertSameData } from "../etcd/sameData.ts";
+import type { Release } from "../images/hosts.ts";
 import { unchanged } from "../stacks/previews.ts";
 import { scratchFolder } from "../workshop.ts";
 import { serveDebianArchives } from "./archives.ts";
-import {
-  type BareHosts,
-  isAsItWas,
-  makeBareHosts,
-  type Release,
-  type Surroundings,
-} from "./bareHosts.ts";
+import { type BareHosts, isAsItWas, makeBareHosts, type Surroundings } from "./bareHosts.ts";
 
 /** Returns a script that runs etcdctl with the TLS files of the member whose name ends in `host`. */
 export const etcdctl = (host: string, words: string) =>

@@ -2,9 +2,8 @@ import { quote } from "../../../components/internal/util/quote.ts";
 import { writeFiles } from "../compose/projects.ts";
 import { README_PROGRAM } from "../guides.ts";
 import { nameServerAddresses } from "../outsideServers.ts";
-import { PEERS } from "../package/installed.ts";
 import type { BareHosts } from "./bareHosts.ts";
-import type { ShopOwner } from "./templateProject.ts";
+import { newProject, type ShopOwner } from "./templateProject.ts";
 
 /** Gives a user the README's own program as the project `shop`, and lets the hosts get its images. */
 export async function createReadmeProject(owner: ShopOwner, hosts: BareHosts): Promise<void> {
@@ -14,9 +13,7 @@ export async function createReadmeProject(owner: ShopOwner, hosts: BareHosts): P
   const configuring = `mkdir /etc/docker; echo '${JSON.stringify(settings)}' >/etc/docker/daemon.json`;
   for (const { name } of hosts.settings) await hosts.on(name, configuring);
   // Pulumi's own template is a download, so the package's template provides the project's files.
-  await owner.runs(`tar -xf ../dockernet.tgz -C ..
-    pulumi new ~/package/template --generate-only --yes --name shop
-    npm install ../dockernet.tgz ${PEERS.join(" ")}`);
+  await newProject(owner, "template", "--generate-only");
   writeFiles(owner.home, { "shop/index.ts": README_PROGRAM.text });
 }
 

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { assignments } from "../../../components/internal/shell/scriptText.ts";
 import { blocksOfGuide } from "../guides.ts";
+import { tarballOf } from "../package/packed.ts";
 import { visit } from "./application.ts";
 import { type BareHosts, bareHostsOfSuite } from "./bareHosts.ts";
 import { makeTeam } from "./colleague.ts";
-import { createShop, makeShopOwner, type ShopOwner, tarballOf } from "./templateProject.ts";
+import { createShop, makeShopOwner, type ShopOwner } from "./templateProject.ts";
 
 const [
   forgetHost = "",

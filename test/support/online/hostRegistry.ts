@@ -2,10 +2,12 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { cached } from "../../../components/internal/util/objects.ts";
+import { run } from "../../../components/internal/util/run.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
+import { builtOnce } from "../builtOnce.ts";
 import { bringImages } from "../images/bring.ts";
 import { imagesFrom } from "../images/origin.ts";
-import { scratchFolder } from "../workshop.ts";
 import { publish, registry } from "./registry.ts";
 
 const SERVICES = ["tiny", "box", "web", "nginx", "redis"] as const;
@@ -14,6 +16,17 @@ const SERVICES = ["tiny", "box", "web", "nginx", "redis"] as const;
  * because Docker then needs neither TLS nor an insecure-registries setting.
  */
 const ON_HOST = "127.0.0.1:5999";
+
+/** An image as files in the folder `blobs`, with the digest of the image's manifest. */
+interface Exported {
+  readonly blobs: string;
+  readonly digest: string;
+}
+
+async function exported(image: string): Promise<Exported> {
+  const id = await run("docker", ["image", "inspect", "--format", "{{.Id}}", image]);
+  return builtOnce(`image-${id}`, async (blobs) => ({ blobs, digest: await publish(id, blobs) }));
+}
 
 export type HostRegistry = Awaited<ReturnType<typeof serveImages>>;
 
@@ -28,19 +41,17 @@ export async function serveImages(address: string) {
   );
   images.set("debian", debianImage(imagesFrom()));
 
-  const blobs = scratchFolder();
-  const digests = new Map<string, Promise<string>>();
-  const digestOf = (name: string): Promise<string> => {
-    const digest = digests.get(name) ?? publish(images.get(name) ?? assert.fail(name), blobs);
-    digests.set(name, digest);
-    return digest;
-  };
+  const exports = new Map<string, Promise<Exported>>();
+  const exportOf = (name: string): Promise<Exported> =>
+    cached(exports, name, () => exported(images.get(name) ?? assert.fail(name)));
   const server = createServer(async (request, response) => {
-    // As a mirror of Docker Hub, the registry has one image for all tags of a name.
     request.url = request.url?.replace("?ns=docker.io", "");
-    const [, name = ""] =
-      /^\/v2\/(?:library\/)?(\w+)\/manifests\/[\w.-]+$/.exec(request.url ?? "") ?? [];
-    if (images.has(name)) request.url = `/v2/${name}/manifests/${await digestOf(name)}`;
+    const [, name = "", path = ""] =
+      /^\/v2\/(?:library\/)?(\w+)\/(.*)/.exec(request.url ?? "") ?? [];
+    if (!images.has(name)) return void response.writeHead(request.url === "/v2/" ? 200 : 404).end();
+    const { blobs, digest } = await exportOf(name);
+    // As a mirror of Docker Hub, the registry has one image for all tags of a name.
+    if (/^manifests\/[\w.-]+$/.test(path)) request.url = `/v2/${name}/manifests/${digest}`;
     registry(blobs)(request, response);
   });
   await once(server.listen(0, address), "listening");
@@ -59,7 +70,7 @@ export async function serveImages(address: string) {
       return referenceOf(name);
     },
     /** Returns an image reference with both a tag and a digest, as the official images have. */
-    pinned: async (name: string) => `${referenceOf(name)}:latest@${await digestOf(name)}`,
+    pinned: async (name: string) => `${referenceOf(name)}:latest@${(await exportOf(name)).digest}`,
     /**
      * A script that forwards a host's loopback port to this registry. Run the script as root on
      * each host. The forwarding needs only systemd, and survives reboots.

@@ -5,6 +5,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
@@ -40,6 +41,7 @@ export async function publish(image: string, blobs: string): Promise<string> {
       blob("application/vnd.docker.image.rootfs.diff.tar.gzip", read(layer)),
     ),
   };
+  rmSync(saved, { recursive: true });
   return blob(MANIFEST, Buffer.from(JSON.stringify(manifest))).digest;
 }
 

@@ -1,7 +1,9 @@
 import { chmodSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { buildPackage, type Tarball } from "../../../toolchain/package/build.ts";
+import type { Tarball } from "../../../toolchain/package/build.ts";
+import { packed } from "./packed.ts";
 
 /**
  * The entries of node_modules that a test program needs besides dockernet, including dockernet's
@@ -33,13 +35,15 @@ export interface Installed {
 }
 
 /**
- * Builds and packs the npm package, and unpacks the tarball as `npm install` would. The
- * dependencies are symlinks into this checkout's node_modules, so nothing is downloaded.
+ * Unpacks the package of a released commit, or by default of this checkout, as `npm install` would.
+ * The dependencies are symlinks into this checkout's node_modules, so nothing is downloaded.
  */
-export async function installPackage(scratch: string, sources?: string): Promise<Installed> {
+export async function installPackage(scratch: string, commit?: string): Promise<Installed> {
   const program = join(scratch, "program");
   const unpacked = join(program, "node_modules", "dockernet");
-  const tarball = await buildPackage(unpacked, sources);
+  const tarball = await packed(commit);
+  mkdirSync(unpacked, { recursive: true });
+  await run("tar", ["-xzf", tarball.path, "-C", unpacked, "--strip-components=1"]);
   for (const name of BESIDE)
     symlinkSync(join(PROJECT, "node_modules", name), join(program, "node_modules", name));
   const { bin = {} } = JSON.parse(readFileSync(join(unpacked, "package.json"), "utf8"));

@@ -1,10 +1,12 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "../../../components/internal/util/run.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
-import { buildPackage } from "../../../toolchain/package/build.ts";
 import { VERSIONS } from "../../../toolchain/versions.ts";
+import { builtOnce } from "../builtOnce.ts";
 import { PACK } from "../clone.ts";
+import { tarballOf } from "./packed.ts";
 
 /**
  * The Pulumi packages to install, pinned to this project's versions so that the providers on this
@@ -19,7 +21,7 @@ export const PEERS = Object.entries(VERSIONS).map(
  * user's configuration sets `ignore-scripts`.
  */
 const install = (cwd: string, address: string) =>
-  run("npm", ["install", "--allow-git=all", address, ...PEERS], {
+  run("npm", ["install", "--allow-git=all", "--no-audit", address, ...PEERS], {
     cwd,
     env: { npm_config_ignore_scripts: "false" },
   });
@@ -45,21 +47,34 @@ export function writeModule(folder: string): void {
 }
 
 /**
- * Creates a project in `folder` from the Pulumi template (TypeScript, CommonJS), and installs
- * dockernet into the project from the packed tarball.
+ * Returns a project called `shop` from a template of the tarball, with the tarball installed as
+ * `../dockernet.tgz`. All tests of a run share the project.
+ */
+export function installedTemplate(tarball: string, template: string): Promise<string> {
+  const digest = hash("sha256", readFileSync(tarball));
+  return builtOnce(`${template}-${digest}`, async (folder) => {
+    const project = join(folder, "shop");
+    copyFileSync(tarball, join(folder, "dockernet.tgz"));
+    await run("tar", ["-xf", "dockernet.tgz"], { cwd: folder });
+    await generate(join(folder, "package", template), "shop", project);
+    await install(project, "../dockernet.tgz");
+    return project;
+  });
+}
+
+const generate = (template: string, name: string, folder: string) =>
+  run("pulumi", ["new", template, "--generate-only", "--yes", "--name", name, "--dir", folder]);
+
+/**
+ * Creates a project in `folder` from the Pulumi template (TypeScript, CommonJS), with dockernet
+ * installed from the packed tarball.
  */
 export async function templateFromTarball(folder: string, name: string): Promise<void> {
-  await run("pulumi", [
-    "new",
-    join(PROJECT, "template"),
-    "--generate-only",
-    "--yes",
-    "--name",
-    name,
-    "--dir",
-    folder,
-  ]);
-  await install(folder, (await buildPackage(join(`${folder}-built`, "dockernet"))).path);
+  await generate(join(PROJECT, "template"), name, folder);
+  const installed = await installedTemplate(await tarballOf(), "template");
+  await run("cp", ["-a", "node_modules", "package.json", "package-lock.json", folder], {
+    cwd: installed,
+  });
 }
 
 export function writeProject(folder: string, main: string): void {

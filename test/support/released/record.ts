@@ -11,10 +11,10 @@ import {
   makeShopOwner,
   privateAddressAnswers,
   type ShopOwner,
-  tarballOf,
 } from "../hosts/templateProject.ts";
 import { bringImages } from "../images/bring.ts";
 import { imagesFrom } from "../images/origin.ts";
+import { tarballOf } from "../package/packed.ts";
 import {
   ALL_PARTS,
   ETCD_VMS,

@@ -8,13 +8,12 @@ import { hostAddress } from "../../../components/internal/util/cidr.ts";
 import { run } from "../../../components/internal/util/run.ts";
 import { CAPABILITIES } from "../../../components/practice/PracticeNode.ts";
 import { composeProgram, writeFiles } from "../compose/projects.ts";
-import { bareImage, preparedImage, type Release } from "../hosts/bareHosts.ts";
 import { PUBLIC_SUBNET } from "../hosts/publicSide.ts";
 import { bringImages } from "../images/bring.ts";
+import { preparedImage, type Release, stockedImage } from "../images/hosts.ts";
 import { serveImages } from "../online/hostRegistry.ts";
 import { installPackage } from "../package/built.ts";
 import { writeProject } from "../package/installed.ts";
-import { releasedSources } from "../released/checkout.ts";
 import { conclusivePreview } from "../stacks/previews.ts";
 import { objectsNamedLike, scratchFolder, uniqueName, workshop } from "../workshop.ts";
 import type { Plan, PlannedVm } from "./program.ts";
@@ -103,7 +102,7 @@ export async function makeVmProject(names: readonly string[], options: Options =
     const system = hasEtcd ? etcdOn : "trixie";
     const tag = await (isPrepared
       ? preparedImage(system, hasEtcd ? "etcd" : "docker")
-      : bareImage(system));
+      : stockedImage(system));
     const image = await run("docker", ["image", "inspect", "--format", "{{.Id}}", tag]);
     lastNumber += 1;
     const cloudId = hasCloudIds ? pathOf(name) : undefined;
@@ -133,8 +132,7 @@ export async function makeVmProject(names: readonly string[], options: Options =
     writeFiles(folder, { "plan.json": JSON.stringify(plan) });
   };
   const install = async (commit?: string): Promise<void> => {
-    const sources = commit === undefined ? undefined : await releasedSources(commit);
-    const { program } = await installPackage(scratchFolder(), sources);
+    const { program } = await installPackage(scratchFolder(), commit);
     await run("ln", ["-sfn", join(program, "node_modules"), join(folder, "node_modules")]);
   };
   const source = readFileSync(join(import.meta.dirname, "program.ts"), "utf8");

@@ -3,4 +3,4 @@
 ARG BASE
 FROM $BASE
 RUN apt-get update && apt-get install -y --no-install-recommends curl gunicorn python3-psycopg2 \
-  && rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/*
+  && rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/* /var/cache/apt/*

@@ -2,22 +2,20 @@ import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { startRequests } from "../../../bench/requests.ts";
-import { quote } from "../../../components/internal/util/quote.ts";
-import { naming } from "../../support/assertions.ts";
-import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { makeTeam } from "../../support/hosts/colleague.ts";
 import { PROCESS_IDS } from "../../support/hosts/processes.ts";
 import { PINGS, pingsFromStranger, portsOpenToStranger } from "../../support/hosts/stranger.ts";
 import {
+  addPublishedRedis,
   createShop,
   DATABASE,
   makeShopOwner,
   privateAddressAnswers,
   type ShopOwner,
-  suggestedSetting,
-  tarballOf,
+  TYPE_CHECK,
 } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 
 describe("the doors of a project from the template of 1.5.0, on hosts with a public and a private interface", function () {
   this.timeout(1_800_000);
@@ -25,7 +23,6 @@ describe("the doors of a project from the template of 1.5.0, on hosts with a pub
   const hosts = bareHostsOfSuite("trixie", { cloud: "two-interfaces" });
   const UP = "pulumi up --yes --skip-preview";
   const UNCHANGED = "pulumi preview --expect-no-changes";
-  const SET_PASSWORD = "pulumi config set --secret dbPassword a-password";
   let owner: ShopOwner;
 
   const url = () => `http://${hosts().sshAddress("h1")}/`;
@@ -37,16 +34,11 @@ describe("the doors of a project from the template of 1.5.0, on hosts with a pub
     return pingsFromStranger(hosts(), DATABASE, { send, address });
   };
 
-  function addRedis() {
-    const redis = `  cache: {image: ${hosts().registry.hostImages.redis}, ports: ["6379:6379"], networks: [front]}`;
-    return owner.runs(`sed -i ${quote(`/^services:/a\\${redis}`)} compose.yaml`);
-  }
-
   before(async () => {
     owner = await makeShopOwner("owner", makeTeam(), hosts(), await tarballOf("883979ca"));
     await createShop(owner, hosts(), privateAddressAnswers(hosts()));
-    await addRedis();
-    await owner.runs(`${SET_PASSWORD}; ${UP}`);
+    await addPublishedRedis(owner, hosts());
+    await owner.runs(`pulumi config set --secret dbPassword a-password; ${UP}`);
     await hosts().add();
     await hosts().on(
       "h3",
@@ -58,7 +50,7 @@ describe("the doors of a project from the template of 1.5.0, on hosts with a pub
   it("shuts the private network out at the upgrade, without a restart or a lost request", async () => {
     assert.equal(await pingsFromNeighbour(), PINGS);
     copyFileSync(await tarballOf(), join(owner.home, "next.tgz"));
-    await owner.runs("npm install ../next.tgz");
+    await owner.runs(`npm install ../next.tgz; ${TYPE_CHECK}`);
     const before = await processes();
     const endRequests = startRequests(url());
     await owner.runs("pulumi up --yes");
@@ -76,24 +68,5 @@ describe("the doors of a project from the template of 1.5.0, on hosts with a pub
     await owner.runs(`sed -i /publishAddress/d index.ts
       sed -i 's/"\${PORT}:80"/"0.0.0.0:\${PORT}:80"/' compose.yaml; ${UP}`);
     assert.deepEqual([await openPorts(), await proxy()], [[80], before]);
-  });
-
-  it("refuses today's template at public addresses on kernels without ESP, until clear traffic is accepted", async () => {
-    await owner.runs(`pulumi destroy --yes --skip-preview
-      find . ../package "\${PULUMI_BACKEND_URL#file://}" -mindepth 1 -delete; mv ../next.tgz ../dockernet.tgz`);
-    // The hosts share the kernel of the tests' machine, which may have ESP.
-    await hosts().on(
-      "h2",
-      "mkdir -p /etc/modprobe.d; echo 'install esp4 /bin/false' >/etc/modprobe.d/esp.conf",
-    );
-    await createShop(owner, hosts(), []);
-    await addRedis();
-    const { code, printed } = await owner.tries(`${SET_PASSWORD}; pulumi preview`);
-    assert.notEqual(code, 0, printed);
-    naming(hosts().sshAddress("h1"), "esp4", "node2")({ message: printed });
-
-    await owner.runs(`${suggestedSetting(printed)}; ${UP}; ${UNCHANGED}`);
-    assert.ok((await visit(url())) > 0);
-    assert.deepEqual(await openPorts(), [80]);
   });
 });

@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { copyFileSync } from "node:fs";
-import { join } from "node:path";
-import { startRequests } from "../../../bench/requests.ts";
 import { networkOf } from "../../../components/internal/util/cidr.ts";
 import { quote } from "../../../components/internal/util/quote.ts";
 import { eventually, naming } from "../../support/assertions.ts";
@@ -9,24 +6,26 @@ import { visit } from "../../support/hosts/application.ts";
 import { bareHostsOfSuite } from "../../support/hosts/bareHosts.ts";
 import { authorizeKeysScript, makeTeam } from "../../support/hosts/colleague.ts";
 import { PROCESS_IDS } from "../../support/hosts/processes.ts";
-import { PINGS, pingsFromStranger } from "../../support/hosts/stranger.ts";
+import { pingsFromStranger, portsOpenToStranger } from "../../support/hosts/stranger.ts";
 import {
+  addPublishedRedis,
   createShop,
   DATABASE,
   makeShopOwner,
   privateAddressAnswers,
   type ShopOwner,
   suggestedSetting,
-  tarballOf,
 } from "../../support/hosts/templateProject.ts";
+import { tarballOf } from "../../support/package/packed.ts";
 
-describe("a project from the template of 1.2.0, on hosts with a public and a private interface", function () {
+describe("a project from the template without `identity`, which begins at the public addresses of its hosts", function () {
   this.timeout(1_800_000);
+  this.bail(true);
   const hosts = bareHostsOfSuite("trixie", { cloud: "two-interfaces" });
   const UP = "pulumi up --yes --skip-preview";
   const UNCHANGED = "pulumi preview --expect-no-changes";
   let owner: ShopOwner;
-  let visits: number;
+  let visits = 0;
 
   const url = () => `http://${hosts().sshAddress("h1")}/`;
   const processes = () => Promise.all(["h1", "h2"].map((host) => hosts().on(host, PROCESS_IDS)));
@@ -52,7 +51,12 @@ describe("a project from the template of 1.2.0, on hosts with a public and a pri
   }
 
   async function servesItsRowsOnlyToVisitors() {
-    await eventually(async () => assert.ok((await visit(url())) > visits), 120_000, 1_000);
+    const before = visits;
+    const visitOnce = async () => {
+      visits = await visit(url());
+    };
+    await eventually(visitOnce, 120_000, 1_000);
+    assert.ok(visits > before, `${visits} visits after ${before}`);
     assert.equal(await pingsFromStranger(hosts(), DATABASE), 0);
     await owner.runs(UNCHANGED);
   }
@@ -66,34 +70,28 @@ describe("a project from the template of 1.2.0, on hosts with a public and a pri
   }
 
   before(async () => {
-    owner = await makeShopOwner("owner", makeTeam(), hosts(), await tarballOf("e43d33a3"));
+    // The hosts share the kernel of the tests' machine, which may have ESP.
+    await hosts().on(
+      "h2",
+      "mkdir -p /etc/modprobe.d; echo 'install esp4 /bin/false' >/etc/modprobe.d/esp.conf",
+    );
+    owner = await makeShopOwner("owner", makeTeam(), hosts(), await tarballOf());
     await createShop(owner, hosts(), []);
-    await owner.runs(`pulumi config set --secret dbPassword a-password; ${UP}`);
+    await addPublishedRedis(owner, hosts());
+    await edit("/identity: name,/d");
+    await owner.runs("pulumi config set --secret dbPassword a-password");
   });
   after(() => owner?.remove());
 
-  it("must accept its clear overlays, and gets the port guard without a restart or a lost request", async () => {
-    assert.equal(await pingsFromStranger(hosts(), DATABASE), PINGS);
-    copyFileSync(await tarballOf(), join(owner.home, "next.tgz"));
-    await owner.runs("npm install ../next.tgz");
-    const before = await processes();
-    const endRequests = startRequests(url());
+  it("is refused on kernels without ESP until clear traffic is accepted, and opens only the proxy's port", async () => {
     const refused = await refusal();
-    naming(hosts().sshAddress("h1"), "encrypted")({ message: refused });
-    await owner.runs(suggestedSetting(refused));
-    const printed = await owner.runs("pulumi up --yes");
-    const { sent, failed } = await endRequests();
-    console.log(`      ${failed} of ${sent} requests failed`);
-    assert.doesNotMatch(printed, /replace|delete/);
-    assert.deepEqual([failed, await processes()], [0, before]);
-    visits = sent;
+    naming(hosts().sshAddress("h1"), "esp4", "node2")({ message: refused });
+    await owner.runs(`${suggestedSetting(refused)}; ${UP}`);
     await servesItsRowsOnlyToVisitors();
+    assert.deepEqual(await portsOpenToStranger(hosts(), "h1", [80, 6379]), [80]);
   });
 
   it("refuses private addresses for the running swarm, and moves by the printed steps", async () => {
-    await edit(
-      's/address: host.connection.host/address: config.require(nodeName + "PrivateAddress")/',
-    );
     const settings = privateAddressAnswers(hosts()).map((answer) => `--plaintext ${answer}`);
     await owner.runs(`pulumi config set-all ${settings.join(" ")}`);
     await followSteps(await refusal());
@@ -140,19 +138,7 @@ describe("a project from the template of 1.2.0, on hosts with a public and a pri
     assert.ok(!(await owner.runs("pulumi stack export")).includes("a-password"));
   });
 
-  it("hands its rows to a new project from the current template", async () => {
-    await owner.runs(`pulumi destroy --yes --skip-preview
-      find . ../package "\${PULUMI_BACKEND_URL#file://}" -mindepth 1 -delete; mv ../next.tgz ../dockernet.tgz`);
-    // A reboot removes the hosts' second private addresses.
-    await Promise.all(["h1", "h2"].map(hosts().stop));
-    await Promise.all(["h1", "h2"].map(hosts().start));
-    await createShop(owner, hosts(), privateAddressAnswers(hosts()));
-    const printed = await owner.runs(`pulumi config set --secret dbPassword a-password; ${UP}`);
-    assert.doesNotMatch(printed, /warning/);
-    await servesItsRowsOnlyToVisitors();
-  });
-
-  it("refuses another machine in place of the database's host, in spite of the template's identity", async () => {
+  it("refuses another machine in place of the database's host, in spite of its identity", async () => {
     const { name, address, hostKey } = await hosts().add();
     await hosts().on(name, authorizeKeysScript(owner));
     await owner.runs(`pulumi config set node2Address ${hosts().sshAddress(name)}
