@@ -9,6 +9,7 @@ import { nameIn } from "../../../components/internal/util/urn.ts";
 import { debianImage } from "../../../stacks/environment/images.ts";
 import { PROJECT } from "../../../toolchain/environment.ts";
 import { containerOf, makePracticeNodes } from "../hosts/practiceNodes.ts";
+import { buildImage } from "../images/build.ts";
 import { imagesFrom } from "../images/origin.ts";
 import { releasedSources } from "../released/checkout.ts";
 import { inlineStack } from "../stacks/inlineStack.ts";
@@ -62,18 +63,10 @@ export async function released(commit: string): Promise<Components> {
 }
 
 async function buildImages(): Promise<void> {
-  for (const tag of IMAGES) {
-    const variables = [`BASE=${debianImage(imagesFrom())}`, `VOLUME=/${tag.split(":")[1]}`];
-    const context = join(PROJECT, "test/support/images/keeper");
-    await run("docker", [
-      "build",
-      "--quiet",
-      "--tag",
-      tag,
-      ...variables.flatMap((each) => ["--build-arg", each]),
-      context,
-    ]);
-  }
+  const context = join(PROJECT, "test/support/images/keeper");
+  const BASE = debianImage(imagesFrom());
+  for (const tag of IMAGES)
+    await buildImage(tag, context, { BASE, VOLUME: `/${tag.split(":")[1]}` });
 }
 
 /** Creates practice nodes whose engines have the test images, and returns how to reach the nodes. */
